@@ -1,7 +1,7 @@
 # Image of the noderoll worker. It includes the noderoll command, for `kubectl exec`.
-# To build it: docker build -t noderoll:0.13.0 .
-ARG BUILD=docker.io/library/node:24
-ARG BASE=docker.io/library/node:24-slim
+# To build it: docker build -t noderoll:0.14.0 .
+ARG BUILD=docker.io/library/node:26
+ARG BASE=docker.io/library/node:26-slim
 
 FROM ${BUILD} AS packages
 WORKDIR /app
@@ -34,7 +34,6 @@ COPY --from=build /app/package.json /app/LICENSE ./
 COPY --from=build /app/dist dist
 COPY --from=build /app/recipes recipes
 # Older specs can name this driver by its path.
-COPY --from=build /app/examples/proxmox examples/proxmox
 ENV NODE_ENV=production NODEROLL_HEALTH_PORT=8080
 USER 65532:65532
 EXPOSE 8080

@@ -5,7 +5,7 @@ import { pythonPackage, run } from '../scripts/cache.mjs'
 import { changedDefaults } from './changed-defaults.js'
 import type { HostCluster } from './host-cluster.js'
 
-const ANSIBLE = '2.19.14'
+const ANSIBLE = '2.22.1'
 
 /** Runs `ansible-playbook` on the hosts, which form the group `nodes`. Returns the duration in seconds. */
 export async function play({ hosts, bed }: HostCluster, plays: readonly object[]): Promise<number> {

@@ -55,11 +55,10 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
   await placeWorkloads(cluster)
   const idle = await measure('control_', cluster, () => sleep(SIZE.controlSeconds * 1000))
   if (idle.failures > 0) throw new Error('requests fail without a rollout; run the benchmark on a less busy machine')
-  await measure('default_', cluster, () => roll(cluster, noderoll, {}))
+  await measure('plain_', cluster, () => roll(cluster, noderoll, { slowStart: false, drain: { startFirst: [] } }))
 
   await placeWorkloads(cluster)
-  const settings = await settingsOfInit(noderoll)
-  const ours = await measure('', cluster, () => roll(cluster, noderoll, settings))
+  const ours = await measure('', cluster, () => roll(cluster, noderoll, {}))
 
   await placeWorkloads(cluster)
   await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large', []))
@@ -70,22 +69,13 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
   // The pods of `slow` start in turn. The first one moves twice, because it has only unchanged nodes to go to.
   const leastSeconds = (SIZE.nodes.length + 1) * SLOW.startSeconds
   if (leastSeconds > 0) figure('disruption', 'wall_over_least', ours.seconds / leastSeconds, 'ratio')
-  if (ours.failures > 0) throw new Error(`${ours.failures} requests failed with the drain settings of noderoll init`)
+  if (ours.failures > 0) throw new Error(`${ours.failures} requests failed with the defaults`)
 }
 
 /** A single pod on the first node gets all its requests through a load balancer. */
 async function measureIngress(prefix: string, cluster: RealCluster, noderoll: Installation): Promise<Run> {
   await placeOnFirstNode(cluster, [INGRESS])
-  const settings = await settingsOfInit(noderoll)
-  return behindBalancer(cluster, INGRESS, () =>
-    measure(prefix, cluster, () => roll(cluster, noderoll, settings), [INGRESS]),
-  )
-}
-
-async function settingsOfInit(noderoll: Installation): Promise<Partial<Spec>> {
-  const { drain, slowStart } = await noderoll.init()
-  if (drain === undefined) throw new Error('noderoll init wrote no drain settings')
-  return { drain, slowStart }
+  return behindBalancer(cluster, INGRESS, () => measure(prefix, cluster, () => roll(cluster, noderoll, {}), [INGRESS]))
 }
 
 /** Gives the nodes the offering that they do not have. */

@@ -4,6 +4,7 @@ import { RealCluster } from '../test/support/cluster/real-cluster.js'
 import { inOwnNetwork } from './disruption/own-network.js'
 import { measureRequests, type Print, printer, type Run } from './disruption/requests.js'
 import { INGRESS, placeOnFirstNode, placeWorkloads, WORKLOADS } from './disruption/workloads.js'
+import { measureBadPatch } from './drain/bad-patch.js'
 import { buildCommand, drainWithKubectl, drainWithNoderoll } from './drain/command.js'
 import { requireDrained, requireReady } from './drain/end-state.js'
 import { sized } from './size.js'
@@ -27,6 +28,11 @@ async function compare(): Promise<void> {
     for (const prefix of RUNS) failures += (await measure(prefix, cluster, noderoll)).failures
     await measureIngress('kubectl_ingress_', cluster, kubectl)
     failures += (await measureIngress('ingress_', cluster, noderoll)).failures
+    await measureBadPatch(printer('drain', 'kubectl_bad_patch_'), cluster, (node) =>
+      drainWithKubectl(cluster, node).then(() => true),
+    )
+    const drains = async (node: string): Promise<boolean> => (await drainWithNoderoll(cluster, [node])).code === 0
+    failures += await measureBadPatch(printer('drain', 'bad_patch_'), cluster, drains)
     if (failures > 0) throw new Error(`${failures} requests failed during noderoll drain`)
   } finally {
     await cluster.close()

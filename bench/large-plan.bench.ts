@@ -54,7 +54,7 @@ async function plan(name: string, emptyDir: 'delete' | 'refuse'): Promise<void> 
     kubernetes: { kubeconfig: access.path },
     machines: { provider: 'simulated', url: cloud.url, cluster: NAME },
     pools: { worker: { offering: 'xlarge', maxUnavailable: '10%' } },
-    drain: { emptyDir, startFirst: 'auto' },
+    drain: { emptyDir },
     rollout: true,
   }
   const report: PlanReport = await new Client({ connection }).workflow.execute('planRollout', {

@@ -17,7 +17,7 @@ const SIZES = sized({ full: process.argv[2] ?? '100,1000', tiny: '50' })
   .map(Number)
 const PODS_PER_NODE = sized({ full: 30, tiny: 5 })
 const BATCHES = sized({ full: 4, tiny: 1 })
-const SHORT_WAITS = changedDefaults('noderoll', { verify: { settle: 0 }, workloads: { timeout: '1m' } })
+const SHORT_WAITS = changedDefaults('noderoll', { verify: { settle: 0, testPod: false }, workloads: { timeout: '1m' } })
 const TASK_QUEUE = 'bench'
 process.env.NODE_OPTIONS = `${HEAP_OF_CHART} ${LOG_BLOCKS} ${process.env.NODE_OPTIONS ?? ''}`
 

@@ -34,14 +34,13 @@ const secondsWith = async (network: Network | null): Promise<number> =>
   mean((await resize(nodes, nodes, network)).map(({ end }) => end.seconds))
 const untested = await secondsWith(null)
 figure('small', 'test_pod_seconds_per_node', ((await secondsWith({})) - untested) / nodes, 's')
-figure('small', 'air_gap_seconds', (await secondsWith({ image: 'hangs' })) - untested, 's')
 await player.close()
 
 /** Without a network, the spec has no test pod. */
 async function resize(nodes: number, usedNodes: number, network: Network | null = {}): Promise<Resize[]> {
   const resizes: Resize[] = []
   for (let seed = 1; seed <= MIXES; seed++) {
-    const spec = { slowStart: true, drain: { startFirst: 'auto' }, ...(network && { verify: { testPod: {} } }) }
+    const spec = network ? {} : { verify: { testPod: false } }
     const apps = appsOf(nodes, usedNodes, seed)
     const story: Story = {
       nodes,

@@ -3,8 +3,8 @@
 import { availableParallelism } from 'node:os'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { compareWith } from '../test/stories/against.js'
-import { drainStoryOf } from '../test/stories/drain/draw.js'
-import { drainFiguresOf } from '../test/stories/drain/figures.js'
+import { type DrainKind, drainStoryOf } from '../test/stories/drain/draw.js'
+import { type DrainFigures, drainFiguresOf, longerOutages } from '../test/stories/drain/figures.js'
 import { DrainPlayer, tellDrains } from '../test/stories/drain/player.js'
 import { storyOf } from '../test/stories/draw.js'
 import { Figures } from '../test/stories/figures.js'
@@ -23,6 +23,7 @@ interface Options {
   readonly count: number
   readonly years?: number
   readonly drains?: number
+  readonly only?: DrainKind
   readonly threads: number
   readonly show?: number
   readonly showYear?: number
@@ -41,10 +42,12 @@ const command = new Command('npm run bench -- stories')
   .option('--seed <N>', 'Draw the stories from this seed', integerFrom(0), 1)
   .option('--count <N>', 'Play this many stories', integerFrom(0), sized({ full: 1_000, tiny: 10 }))
   .addOption(
-    new Option('--drains <N>', `Also play this many moves and drains (default: one for ${STORIES_PER_DRAIN} stories)`)
-      .argParser(integerFrom(0))
-      .conflicts('against'),
+    new Option(
+      '--drains <N>',
+      `Also play this many moves and drains (default: one for ${STORIES_PER_DRAIN} stories)`,
+    ).argParser(integerFrom(0)),
   )
+  .addOption(new Option('--only <KIND>', 'Draw only moves, or only plain drains').choices(['moves', 'drains']))
   .option('--threads <N>', 'Play this many at the same time', integerFrom(1), Math.min(8, availableParallelism()))
   .option('--verbose', 'Also print the explained wrong ends, and the accepted differences')
   .option('--advice', 'Follow the first advice in each story with a stop, and not only in a sample')
@@ -64,7 +67,7 @@ const command = new Command('npm run bench -- stories')
   .addOption(
     new Option('--show-drain <N>', 'Print the timeline of this move or drain')
       .argParser(integerFrom(1))
-      .conflicts(['show', 'showYear', 'against']),
+      .conflicts(['show', 'showYear']),
   )
   .option('--exact', 'With --show or --show-drain: let idle steps poll as often as in real time')
   .option('--tiny', 'Only show that the benchmark works')
@@ -81,14 +84,20 @@ else if (options.showDrain !== undefined) await showDrain(options.showDrain, opt
 else if (options.against !== undefined) await compare(options.against, options)
 else await measure(options)
 
-async function measure({ seed, count, drains, threads, verbose }: Options): Promise<void> {
+async function measure({ seed, count, threads, verbose }: Options): Promise<void> {
   report(await new Figures(undefined, further).play(seed, upTo(count), threads), verbose)
   const { user, system } = process.cpuUsage()
   figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
-  const { counts, reports } = await drainFiguresOf(seed, upTo(drains ?? Math.ceil(count / STORIES_PER_DRAIN)), threads)
+  await measureDrains(options)
+}
+
+async function measureDrains({ seed, count, drains, threads, verbose, only }: Options): Promise<DrainFigures> {
+  const found = await drainFiguresOf(seed, upTo(drains ?? Math.ceil(count / STORIES_PER_DRAIN)), threads, only)
+  const { counts, reports } = found
   for (const { figures, text } of reports)
     if (verbose || figures.some((name) => name.endsWith('_unexplained'))) console.error(`${text}\n`)
   for (const [name, value] of Object.entries(counts).sort()) figure('stories', name, value, 'stories')
+  return found
 }
 
 async function compare(commit: string, { seed, count, years, threads, same, verbose }: Options): Promise<void> {
@@ -107,10 +116,14 @@ async function compare(commit: string, { seed, count, years, threads, same, verb
   figure('stories', 'years', draw.years.length, 'years')
   for (const [name, { length }] of Object.entries({ ...found, other_timelines: otherTimelines }))
     figure('stories', name, length, 'stories and years')
-  const listed = same ? otherTimelines : found.worse
+  const longer = await longerOutages(await sourceOf(commit), options, await measureDrains(options))
+  figure('stories', 'longer_outages_in_drains', longer.length, 'outages')
+  const listed = [...(same ? otherTimelines : found.worse), ...longer]
   for (const line of [...(verbose ? found.accepted : []), ...listed]) console.error(line)
   if (listed.length === 0) return
-  console.error(`\nTo read one, add --show N or --show-year N to: npm run bench -- stories --seed ${seed}`)
+  console.error(
+    `\nTo read one, add --show N, --show-year N or --show-drain N to: npm run bench -- stories --seed ${seed}`,
+  )
   process.exitCode = 1
 }
 
@@ -141,9 +154,9 @@ async function showYear(number: number, { seed, against }: Options): Promise<voi
   console.log([tellYear(year, all), '', ...judgeYear(year, all), '', `As data: ${JSON.stringify(year)}`].join('\n'))
 }
 
-async function showDrain(number: number, { seed, exact }: Options): Promise<void> {
-  const story = { ...drainStoryOf(seed, number), ...(exact && { isExact: exact }) }
-  const { ends, timeline } = await new DrainPlayer().play(story)
+async function showDrain(number: number, { seed, exact, only, against }: Options): Promise<void> {
+  const story = { ...drainStoryOf(seed, number, only), ...(exact && { isExact: exact }) }
+  const { ends, timeline } = await new DrainPlayer(undefined, against && (await sourceOf(against))).play(story)
   console.log([...timeline, '', tellDrains(story, ends), '', `As data: ${JSON.stringify(story)}`].join('\n'))
 }
 

@@ -7,7 +7,7 @@ import { JOB_WORDS } from './drain.js'
 import { FROM_SOURCE, prepareTerminal, type TerminalOptions } from './terminal.js'
 
 const SMALL_API = `
-Its small API server needs kubectl apply --validate=false, and kubectl patch in place of scale.`
+Its small API server needs kubectl apply --validate=false, and has no scale.`
 const REAL_API = `
 For all of kubectl, start the demo with --kubernetes real.`
 
@@ -36,8 +36,8 @@ ${commandsFor(asked, example)
   .map((line) => `  ${line}`)
   .join('\n')}
 
-That terminal then works in a temporary folder, which the demo deletes at its end.
-There, noderoll reaches only this demo. temporal works too, and kubectl if you have it.${asked.kubernetes === 'embedded' ? limits : ''}
+That terminal then works in a temporary folder, which the demo deletes later.
+There, noderoll, temporal and kubectl reach only this demo.${asked.kubernetes === 'embedded' ? limits : ''}
 A plan's duration is for real machines. The simulated ones are much faster.
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
@@ -49,6 +49,6 @@ function commandsFor({ notice, task, job, twoClusters, workloads }: DemoArgument
   if (task !== null) return ['noderoll init', `noderoll plan --task ${task}`, `noderoll run --task ${task}`]
   if (twoClusters) return ['staging', 'prod'].map((name) => `noderoll init --context ${name} --file ${name}.yaml`)
   const plan = workloads === 'home' ? 'noderoll plan      # remove its two blockers with kubectl' : 'noderoll plan'
-  const check = workloads === 'home' ? ['noderoll check     # what would a drain break?'] : []
+  const check = ['noderoll check     # what would a drain break?', 'noderoll drain w-1 --dry-run']
   return [...check, 'noderoll init', `vi rollout.yaml    # ${example}`, plan, 'noderoll run']
 }

@@ -102,18 +102,18 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
       kubernetes: { kubeconfig: api.kubeconfigFile },
       ...machines.spec,
       rollout: true,
-      // `noderoll init` also writes `startFirst`. It would satisfy the budget that must block the drain.
-      drain: fail === 'drain' ? { timeout: '15s' } : { timeout: '2m', startFirst: 'auto' },
+      // A pod that starts first would satisfy the budget that must block the drain.
+      drain: fail === 'drain' ? { timeout: '15s', startFirst: [] } : { timeout: '2m' },
       // With the default, noderoll would try to start the broken machine for over seven minutes.
       ...(fail === 'start' && { machineTimeout: '40s' }),
-      verify: { testPod: {}, settle: '1s', ...(fail === 'network' && { timeout: '20s' }) },
+      verify: { settle: '1s', ...(fail === 'network' && { timeout: '20s' }) },
       workloads: { timeout: '1m' },
-      ...(fail === 'network' && { slowStart: true }),
       ...(fail === 'app' && BAD_APP_SPEC),
       // As with the spec of `noderoll init`: one worker node at a time, and the usual limit for a drain.
       ...(isHome && {
         pools: { worker: { offering: machines.spec.pools?.worker?.offering } },
-        drain: { startFirst: 'auto' },
+        drain: {},
+        acceptDataLoss: { workloads: ['monitoring/grafana', 'monitoring/prometheus'] },
       }),
     },
     stop: () => cleanup.run(),

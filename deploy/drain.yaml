@@ -66,8 +66,10 @@ rules:
   - { apiGroups: [''], resources: [resourcequotas], verbs: [list] }
   # Only the events of a pod tell a failed mount from a slow one.
   - { apiGroups: [''], resources: [events], verbs: [list] }
-  # A move looks for CronJobs that need the old nodes, and ends with a doubt if it cannot.
+  # A move lists the CronJobs and Jobs, to find those that need the old nodes. It ends with a doubt if it cannot.
   - { apiGroups: [batch], resources: [cronjobs], verbs: [list] }
+  # A drain waits for a Job that has no retry left. Without this rule, it waits for each Job.
+  - { apiGroups: [batch], resources: [jobs], verbs: [get, list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,9 +1,9 @@
 # Installs noderoll without Helm: kubectl apply -k deploy/
-resources: [namespace.yaml, rbac.yaml, records.yaml, worker.yaml]
+resources: [namespace.yaml, rbac.yaml, records.yaml, test-pod.yaml, worker.yaml]
 images:
   - name: noderoll
     newName: noderoll
-    newTag: 0.13.0
+    newTag: 0.14.0
 patches:
   # Write the address and the namespace of your Temporal server here. docs/reference/cli.md lists all settings of the worker.
   - patch: |

@@ -31,10 +31,14 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
     verbs: [list]
-  # A move to a new pool looks for CronJobs that need the old nodes.
+  # A move to a new pool looks for CronJobs and suspended Jobs that need the old nodes.
   - apiGroups: [batch]
-    resources: [cronjobs]
+    resources: [cronjobs, jobs]
     verbs: [list]
+  # A drain waits for a Job that has no retry left. Without this rule, it waits for each Job.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [get]
   # With `drain.volumes: detach`, a drain waits until the volumes of evicted pods are detached. noderoll reads claims to
   # find the volumes of pods that stay on the node, and does not wait for these.
   - apiGroups: [storage.k8s.io]

@@ -14,6 +14,7 @@ rules:
   - { apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [get, list] }
   - { apiGroups: [apps], resources: [replicasets], verbs: [get] }
   - { apiGroups: [batch], resources: [cronjobs], verbs: [list] }
+  - { apiGroups: [batch], resources: [jobs], verbs: [get, list] }
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   - { nonResourceURLs: [/readyz, /readyz/etcd], verbs: [get] }

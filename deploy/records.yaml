@@ -11,9 +11,8 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false,ServerSideApply=true
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
-data:
-  # Workers of version 0.1.0 refuse a ConfigMap without a version.
-  version: "1"
+# noderoll writes all keys. Do not remove this line: `kubectl apply` would then erase them.
+data: {}
 ---
 apiVersion: coordination.k8s.io/v1
 kind: Lease

@@ -1,4 +1,4 @@
-# Allows noderoll to start a new pod first, or to stop the old one first, in all namespaces (docs/drain.md).
+# Allows noderoll to start a new pod first, or to stop the old one first, in all namespaces (docs/applications.md).
 # With Helm, set the value `startFirst` instead.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

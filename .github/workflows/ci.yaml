@@ -23,7 +23,7 @@ jobs:
     timeout-minutes: 90
     # The hosts of the tests need root on Debian 12, with namespaces, mounts and control groups of their own.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

@@ -11,7 +11,6 @@ export function specOfInit(nodeCount: number, poolSettings: object = {}): object
       kubernetes: { context: 'lab' },
       machines: { provider: 'simulated', options: { url: 'http://unused.invalid', cluster: 'lab' }, advice: [] },
       pools: [{ name: 'worker', type: 'worker', select, machines: [], isSuggestion: false }],
-      mayStartFirst: true,
       hasOneControlNode: false,
       lacksSettings: false,
       warnings: [],

@@ -21,8 +21,10 @@ const TEN_PROBES = {
   successThreshold: 10,
 }
 
+export const NEVER_READY_CART: Workload = { ...CART, container: { readinessProbe: TEN_PROBES } }
+
 export const SCENARIOS: readonly Scenario[] = [
   { name: 'good', healthy: WORKLOADS },
-  { name: 'crash-at-start', healthy: QUICK, victim: { ...CART, container: { readinessProbe: TEN_PROBES } } },
+  { name: 'crash-at-start', healthy: QUICK, victim: NEVER_READY_CART },
   { name: 'crash-after-ready', healthy: QUICK, victim: { ...CART, crashSeconds: 10 }, mayFailRequests: true },
 ]

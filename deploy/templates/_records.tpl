@@ -19,12 +19,14 @@ revision has the object too, with the same fields.
 */}}
 {{- define "noderoll.recordOfOlderChart" }}
 {{- $object := .object }}
+{{- /* Helm 3 would remove all data with the last key that it has set. */}}
+{{- if eq $object.kind "ConfigMap" }}{{ $_ := set $object "data" (dict "version" (dig "data" "version" "1" .live)) }}{{ end }}
 {{- $isAppliedByServer := false }}
 {{- range .live.metadata.managedFields }}
 {{- if dig "fieldsV1" "f:metadata" "f:annotations" "f:meta.helm.sh/release-name" nil . | kindIs "map" }}
 {{- $isAppliedByServer = eq .operation "Apply" }}
-{{- /* Chart 0.1.0 has no `data`. A rollback to it would remove the whole field. */}}
-{{- if not (hasKey .fieldsV1 "f:data") }}{{ $_ := unset $object "data" }}{{ end }}
+{{- /* Chart 0.1.0 has no `data`. A rollback to it would remove the whole field. An applier loses `data` with its key. */}}
+{{- if not (or $isAppliedByServer (hasKey .fieldsV1 "f:data")) }}{{ $_ := unset $object "data" }}{{ end }}
 {{- end }}
 {{- end }}
 {{- /* A patch ignores this null. `--force` would replace the data, and the API server refuses it for the invalid key. */}}

@@ -1,4 +1,4 @@
-// Provides other versions of Node.js: a fast one for tests and benchmarks, and the oldest one that noderoll supports.
+// Provides other versions of Node.js: the one for tests and benchmarks, and the oldest one that noderoll supports.
 import { join } from 'node:path'
 import { run } from '../cache.mjs'
 import { tryConda } from './conda-forge.mjs'
@@ -25,15 +25,13 @@ export async function ensureNode(wanted, log) {
 }
 
 /**
- * Returns the path of a Node.js program. Before version 24, Node.js needs about 40 % more CPU time for the tests. Node 20
- * also needs about ten times more CPU time than Node 26 to open a TLS connection.
+ * Returns the path of Node.js 26 or newer, which the tests and benchmarks need.
  * @returns {Promise<string>}
  */
 export async function fastNode() {
-  if (Number.parseInt(process.versions.node, 10) >= 24) return process.execPath
+  if (Number.parseInt(process.versions.node, 10) >= 26) return process.execPath
   const bin = await tryConda('nodejs', FAST)
   // The program does not start if the C library of this computer is too old.
   if (bin && (await run(join(bin, 'node'), ['--version']).catch(() => null))) return join(bin, 'node')
-  console.error(`Using Node ${process.versions.node}. With Node 24 or newer, this command needs less time.`)
-  return process.execPath
+  throw new Error(`this command needs Node.js 26, and this is ${process.versions.node}; install it from nodejs.org`)
 }

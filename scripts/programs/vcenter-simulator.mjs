@@ -8,7 +8,7 @@ import { ROOT } from '../install.mjs'
 import { findGo } from './control-plane.mjs'
 
 const SOURCES = join(ROOT, 'simulation/vsphere')
-const GO = '1.26'
+const GO = '1.27'
 
 /** @returns {Promise<string>} the path of the program */
 export async function ensureVCenterSimulator() {

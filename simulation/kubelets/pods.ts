@@ -197,13 +197,15 @@ export class Pods {
     const world = this.#world
     const servers = [...this.#pods.values()].filter(({ object: one }) => {
       const node = one.spec.nodeName ?? ''
-      if (one.metadata.labels?.['k8s-app'] !== 'kube-dns' || !isReady(one) || !world.isUp(node)) return false
+      if (dnsPortOf(one) === undefined || !isReady(one) || !world.isUp(node)) return false
       return !world.script(node).isCutOff && !world.script(node).brokenPaths.includes('pod')
     })
     const message = reportOf(object, (check, target) => {
       if (world.script(nodeName).brokenPaths.includes(check)) return false
       const asksOnePod = check === 'pod' || check === 'mtu'
-      return asksOnePod ? servers.some(({ ip }) => ip === target) : check !== 'dns' || servers.length > 0
+      return asksOnePod
+        ? servers.some((one) => `${one.ip}${dnsPortOf(one.object)}` === target)
+        : check !== 'dns' || servers.length > 0
     })
     const status = endedStatus(object, message, new Date().toISOString())
     await world.api.ok('PATCH', `${pathOf(object)}/status`, { metadata: { uid: object.metadata.uid }, status })
@@ -306,4 +308,10 @@ function runContainer(pod: Pod, { failingApps, crashingApps, backOffMs }: Kubele
 
 function pathOf({ metadata }: PodObject): string {
   return `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`
+}
+
+/** Returns what follows the address of a DNS pod, or undefined for any other pod. */
+function dnsPortOf({ metadata: { labels = {} } }: PodObject): string | undefined {
+  if ('dns.operator.openshift.io/daemonset-dns' in labels) return ':5353'
+  return labels['k8s-app'] === 'kube-dns' ? '' : undefined
 }

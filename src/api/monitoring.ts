@@ -2,6 +2,7 @@ import { defineQuery } from '@temporalio/workflow'
 import type { Progress } from '../core/model/progress.js'
 import type { Notification } from '../core/monitoring/notification.js'
 import type { Timing } from '../core/monitoring/timing.js'
+import type { OfGeneration } from './generation.js'
 
 export const NOTIFICATION_WORKFLOW = 'sendNotification'
 
@@ -14,7 +15,10 @@ export interface Envelope extends Notification {
 }
 
 export interface NotificationActivities {
-  deliverNotification(input: { readonly endpoint: string; readonly envelope: Envelope }): Promise<void>
+  deliverNotification(
+    input: { readonly endpoint: string; readonly envelope: Envelope },
+    of: OfGeneration,
+  ): Promise<void>
 }
 
 export interface Measured {

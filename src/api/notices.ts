@@ -42,8 +42,7 @@ export interface NoticeResult {
 }
 
 export type NoticeApproval =
-  | { readonly kind: 'approved' }
-  | { readonly kind: 'withheld' | 'notDrained'; readonly why: string }
+  { readonly kind: 'approved' } | { readonly kind: 'withheld' | 'notDrained'; readonly why: string }
 
 /** A `Notice` means that the platform had withdrawn the event, and has announced it again. */
 export type NoticeEnd = 'over' | 'stopped' | 'deleted' | Notice

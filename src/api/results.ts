@@ -9,6 +9,7 @@ import type { ChangeDescription } from '../core/model/description.js'
 import type { ChangedNode } from '../core/model/last-stop.js'
 import type { LostPods } from '../core/model/lost-pods.js'
 import type { DrainAccount } from '../core/model/node-drain.js'
+import type { OtherCause } from '../core/model/other-cause.js'
 import type { Capacity, ClusterState } from '../core/model/record.js'
 import type { Approval } from '../core/model/steering-state.js'
 import type { TestedNodes } from '../core/model/test-pod.js'
@@ -25,17 +26,19 @@ export interface RolloutResult {
    * - `done`: the rollout succeeded. Some nodes may have been skipped.
    * - `cancelled`: an operator cancelled the rollout with the cancel signal.
    */
-  readonly outcome: 'done' | 'stored' | 'cancelled' | 'failed'
+  readonly outcome: 'done' | 'incomplete' | 'stored' | 'cancelled' | 'failed'
   readonly state: ClusterState | null
   readonly done: { readonly count: number; readonly names: readonly string[] }
-  /** How long this rollout took. Missing if it has only stored settings, and for older noderoll versions. */
+  /** How long this rollout took. Missing if it has only stored settings. */
   readonly seconds?: number
-  /** What the rollout has set out to do. Missing if it ended before its plan, and for older noderoll versions. */
+  /** What the rollout has set out to do. Missing if it ended before its plan. */
   readonly change?: ChangeDescription
-  /** The state of every node. Missing if the final cleanup could not tell, and for older noderoll versions. */
+  /** The state of every node. Missing if the final cleanup could not tell. */
   readonly account?: NodeAccount
   /** Only for a job with `drainNodes`, instead of `account`. */
   readonly drain?: DrainAccount
+  /** Only for a move that is done, and has no doubt: its old nodes can be deleted. */
+  readonly allClear?: true
   /** The nodes in `done` whose machines noderoll has deleted. Missing if there are none. */
   readonly deleted?: RolloutResult['done']
   /** The new nodes that noderoll has verified, and that it has not deleted again. Missing if there are none. */
@@ -67,7 +70,7 @@ export interface RolloutResult {
   readonly openChanges?: readonly OpenChange[]
   /** The failures of this change that a person has accepted. Missing if there are none. */
   readonly accepted?: readonly Acceptance[]
-  /** The ways out of a failure: those of `applications`, then the safest first. Missing for other outcomes. */
+  /** The ways out of a failure: those of `applications`, then the safest first. A hand-over has them, too. */
   readonly remedies?: readonly Remedy[]
 }
 
@@ -78,4 +81,6 @@ export interface FailedNode {
   readonly reason: string
   /** The state of the node after the failure, as a sentence for the operator. */
   readonly outcome: string
+  /** What speaks against the change as the cause. Missing if nothing does. */
+  readonly doubts?: readonly OtherCause[]
 }

@@ -13,15 +13,15 @@ import { nextDrain } from '../core/check/next-drain.js'
 import type { CheckReport } from '../core/check/report.js'
 import { coversNamespace } from '../core/check/scope.js'
 import { type TwoDrains, tryBothDrains } from '../core/check/two-drains.js'
-import { rolesIn } from '../core/cluster/drain-roles.js'
+import { matches } from '../core/cluster/drain-roles.js'
 import { asReturned, withListedDevices, withVolumes } from '../core/drain/ties.js'
 import { endsWith } from '../core/forecast/deleted-claims.js'
 import { exposedWorkloads, wouldMove } from '../core/forecast/down-workloads.js'
+import { nodesDuring } from '../core/forecast/future-nodes.js'
 import { withHiddenRules } from '../core/forecast/hidden-rules.js'
 import { holdsDiskOfVm } from '../core/forecast/impact.js'
-import { isEvicted, type PlannedDrain } from '../core/forecast/impact-facts.js'
+import { isEvicted, SAME_SIZE } from '../core/forecast/impact-facts.js'
 import { mayKeepPods } from '../core/forecast/kept-pods.js'
-import { nodesDuring } from '../core/forecast/other-places.js'
 import type { PodRecord } from '../core/model/pods.js'
 import { type Count, countOf } from '../core/workloads/count.js'
 import { WHOLE } from '../core/workloads/past.js'
@@ -30,16 +30,16 @@ import { ListedPods } from '../core/workloads/pod-lookup.js'
 import { surroundingsOf } from '../core/workloads/surroundings.js'
 import { DEFAULT_POLICY, isFinished, workloadOf } from '../core/workloads/workload.js'
 import type { Deadline } from '../ports/deadline.js'
+import { unlessForbidden } from '../ports/errors.js'
 import { inParallel } from '../ports/in-parallel.js'
 import type { KubernetesApi } from '../providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../providers/kubernetes/cluster.js'
 import { shareEqualParts } from '../providers/kubernetes/pods/shared-parts.js'
 import { drain, toDrainPolicy } from '../spec/drain.js'
-import { Rights, unlessForbidden } from './rights.js'
+import { Rights } from './rights.js'
 import { type Asked, drainOf, emptyNamespaces, selectedNodes } from './selected-nodes.js'
 
 const DRY_RUN_SECONDS = 60
-const SAME_SIZE: PlannedDrain = { hasSpare: false, size: { cpu: null, memoryMiB: null }, newSizes: new Map() }
 
 export async function readForecast(api: KubernetesApi, asked: Asked, signal: Deadline): Promise<CheckReport> {
   const [rights, selection, { to }] = [new Rights(), drainOf(asked), asked]
@@ -61,8 +61,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const needsVolumes = to !== undefined || listed.some(({ claims }) => claims.length > 0)
   const volumes = needsVolumes ? await rights.read('persistentvolumes', () => cluster.volumes(signal), []) : []
   const nodes = known ?? []
-  const written = withVolumes(withListedDevices(listed, nodes), volumes)
-  const pods = withHiddenRules(written, nodes, workloads)
+  const pods = withHiddenRules(withVolumes(withListedDevices(listed, nodes), volumes), nodes, workloads)
 
   const [byName, lookup] = [new Map(nodes.map((node) => [node.name, node])), new ListedPods(pods)]
   const wanted =
@@ -70,14 +69,15 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
     known?.flatMap((node) => (isReserved(node, lookup) ? [] : node.name)) ??
     [...new Set(pods.flatMap(({ nodeName }) => nodeName ?? []))].sort()
   const virtual = new Set(nodes.filter(isVirtual).map(({ name }) => name))
-  const names = wanted.filter((name) => !virtual.has(name))
+  const isNew = new Set(selection.names ? [] : nodes.filter(matches(to)).map(({ name }) => name))
+  const names = wanted.filter((name) => !virtual.has(name) && !isNew.has(name))
   // A drain does not repair a node, so the trial must not give pods to it afterwards.
   const working = names.filter((name) => (byName.get(name)?.ready ?? 'ready') === 'ready')
   const drains = new Map(working.map((name) => [name, SAME_SIZE]))
 
-  const policy = toDrainPolicy(drain.parse({ startFirst: 'auto' }))
+  const policy = { ...toDrainPolicy(drain.parse({})), isUnavoidable: true } as const
   const daemonSets = await existingDaemonSets(reading, pods)
-  const during = to === undefined ? nodes : nodesDuring({ ...rolesIn(nodes, selection), drain: selection, nodes })
+  const during = to === undefined ? nodes : nodesDuring(selection, nodes)
   const facts = {
     nodes: during,
     pods,
@@ -110,8 +110,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const counts = await readCounts(reading, tried.value, refused, rights)
   const templates = to === undefined ? [] : await cluster.podTemplates(signal)
   if (templates === null) rights.denied.add('cronjobs')
-  // Only a move refuses a pod that would return to its cordoned node.
-  const now = { ...all, nodes, pods: to === undefined ? written : pods }
+  const now = { ...all, nodes }
   const reads = { templates: templates ?? [], volumes }
   const move = to === undefined ? undefined : forecastMove({ ...selection, to }, now, reads, rights.denied)
   const ofDrains = findingsOf(tried.value, chosen, counts, deniedEvictions)
@@ -119,7 +118,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const next = chosen.length > 0 && nextDrain(selection, now, { chosen, findings, lookup })
   // The Services only rank the outages, so the report is complete without them.
   const hasOutages = findings.some(({ kind }) => kind === 'outage' || kind === 'pending')
-  const services = hasOutages ? await unlessForbidden(() => cluster.serviceNames(signal)) : null
+  const services = hasOutages ? await unlessForbidden(cluster.serviceNames(signal), () => null) : null
   const report = checkReport(findings, tried.value, {
     context: asked.context,
     nodes: names,
@@ -129,6 +128,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
     chosen,
     roles: { services: services ?? [], owned: new Set(workloads.flatMap((one) => (one.hasOwner ? one.id : []))) },
     scope: asked,
+    ignored: move?.ignored ?? [],
     warnings,
   })
   return {

@@ -1,6 +1,6 @@
 import type { Resource } from '../core/check/report.js'
 import type { Cluster } from '../ports/cluster.js'
-import { PortError } from '../ports/errors.js'
+import { unlessForbidden } from '../ports/errors.js'
 
 /** Notes what the user may not read. */
 export class Rights {
@@ -9,9 +9,10 @@ export class Rights {
   /** Returns `instead` if the read is forbidden. Does not ask again, because each refusal takes seconds. */
   async read<T>(resource: Resource, read: () => Promise<T>, instead: T): Promise<T> {
     if (this.denied.has(resource)) return instead
-    const found = await unlessForbidden(async () => ({ value: await read() }))
-    if (found === null) this.denied.add(resource)
-    return found === null ? instead : found.value
+    return unlessForbidden(read(), () => {
+      this.denied.add(resource)
+      return instead
+    })
   }
 
   /** For the functions of the plan, which would take a refusal for an obstacle of the rollout. */
@@ -24,15 +25,5 @@ export class Rights {
       deletedClaims: (...of) => this.read('persistentvolumeclaims', () => cluster.deletedClaims(...of), []),
       quotaRooms: (...of) => this.read('resourcequotas', () => cluster.quotaRooms(...of), []),
     }
-  }
-}
-
-export async function unlessForbidden<T>(read: () => Promise<T>): Promise<T | null> {
-  try {
-    return await read()
-  } catch (error) {
-    // An expired login is also `notAllowed`.
-    if (!(error instanceof PortError && error.notAllowed && error.status === 403)) throw error
-    return null
   }
 }

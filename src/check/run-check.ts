@@ -2,22 +2,21 @@ import { resolve } from 'node:path'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { CheckReport } from '../core/check/report.js'
 import type { KubernetesAccess } from '../core/model/spec.js'
-import { hasAdvice } from '../core/remedies/older-sentences.js'
+import { hasAdvice } from '../core/text/commands-in-text.js'
+import { inDrainOptions } from '../core/text/drain-options.js'
 import { DeadlineError, withDeadline } from '../ports/deadline.js'
 import { PortError, portErrorKind } from '../ports/errors.js'
 import { withSlowReads } from '../ports/slow-reads.js'
-import { GRANT_READS } from '../providers/kubernetes/client/errors.js'
 import { ContextConfig, type Leniency } from '../providers/kubernetes/kubeconfig/context-config.js'
 import { Credentials } from '../providers/kubernetes/kubeconfig/credentials.js'
-import { loadKubeConfig } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
+import { hasOnlyPodLogin, loadKubeConfig } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
+import { UNVERIFIED } from '../providers/kubernetes/kubeconfig/own-login.js'
 import { PatientApi } from './patient-api.js'
 import { readForecast } from './read-forecast.js'
 import type { Asked } from './selected-nodes.js'
 
 /** Each request has a much shorter limit for silence. */
 const CHECK_MS = 900_000
-const UNVERIFIED =
-  'the kubeconfig sets insecure-skip-tls-verify, so another server could take your login, and noderoll drain refuses it; set certificate-authority instead'
 
 export interface CheckOptions {
   /** A path. Default: `KUBECONFIG`, or `~/.kube/config`. */
@@ -58,7 +57,11 @@ export async function runCheck(options: CheckOptions): Promise<CheckReport> {
   if (unclear !== undefined)
     throw new NoderollError('usage', `--ignore ${unclear} is not valid; write NAMESPACE/NAME, such as shop/web`)
   const path = kubeconfig ? resolve(kubeconfig) : null
-  const access: KubernetesAccess = { kind: 'kubeconfig', path, context: context || null, endpoints: [], namespace: '' }
+  const isInPod = !kubeconfig && !context && hasOnlyPodLogin()
+  const login = isInPod
+    ? ({ kind: 'inCluster' } as const)
+    : ({ kind: 'kubeconfig', path, context: context || null } as const)
+  const access: KubernetesAccess = { ...login, endpoints: [], namespace: '' }
   const leniency = { allowsInsecure: true, usesTerminal }
   const asked = {
     ...contextOf(access, leniency),
@@ -92,7 +95,7 @@ function contextOf(access: KubernetesAccess, leniency: Leniency): Pick<Asked, 'c
     return { context: config.currentContext, warnings: isUnverified ? [UNVERIFIED] : [] }
   } catch (cause) {
     if (!(cause instanceof PortError)) throw cause
-    throw new NoderollError('usage', cause.message.replace('kubernetes.context', '--context'), { cause })
+    throw new NoderollError('usage', inDrainOptions(cause.message), { cause })
   }
 }
 
@@ -101,8 +104,5 @@ function withAdvice(error: Error, login: string): string {
   if (status === 401) return `${message}. Log in again, and test the login. To test it, run: ${login}`
   if (status === 429) return `${message}; try again later`
   if (!hasAdvice(message)) return `${message}; check --context, and the network to the API server`
-  return message.replace(
-    GRANT_READS,
-    'the check reads all namespaces, so grant the permissions of deploy/read-only.yaml',
-  )
+  return status === 403 ? `${message}. The check reads all namespaces` : message
 }

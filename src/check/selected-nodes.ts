@@ -22,7 +22,7 @@ export interface Asked extends Scope {
 }
 
 /** Returns the selection as `noderoll drain` takes it. Throws if it is not valid. */
-export function drainOf({ nodes, selector, to, autoscaler }: Asked): NodeDrain {
+export function drainOf({ nodes, selector, to, autoscaler, ignore }: Asked): NodeDrain {
   if (selector && nodes.length > 0) throw new NoderollError('usage', 'name either nodes or --selector, not both')
   if (to !== undefined && !selector && nodes.length === 0)
     throw new NoderollError('usage', '--to needs the old nodes; name them, or their labels with --selector')
@@ -30,7 +30,12 @@ export function drainOf({ nodes, selector, to, autoscaler }: Asked): NodeDrain {
   if (unclear !== undefined)
     throw new NoderollError('usage', `"${unclear}" is not a valid label selector; write, for example, pool=new`)
   const names = [...new Set(nodes.map((name) => name.replace(/^(nodes?|no)\//, '')))]
-  return { ...(names.length > 0 ? { names } : { selector }), to, withoutRoom: autoscaler ? 'autoscaler' : undefined }
+  return {
+    ...(names.length > 0 ? { names } : { selector }),
+    to,
+    withoutRoom: autoscaler ? 'autoscaler' : undefined,
+    ignore: to === undefined ? undefined : ignore,
+  }
 }
 
 /** Returns the nodes that the user has asked for, or null for all. `known` is null if the nodes are not readable. */

@@ -2,8 +2,9 @@ import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { RolloutHandle } from '../client/rollout-handle.js'
 import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
-import { addClusterArgument, clusterOf, type FileOption } from './input/spec-argument.js'
+import { addClusterArgument, type FileOption, readAnySubject } from './input/spec-argument.js'
 import { connected } from './session/connected.js'
+import { ownRollout } from './session/own-rollout.js'
 
 /** The id of a stage, such as `worker/2/5f3a9c1e`. */
 const STAGE_ID = /\/\d+\/[\da-f]+$/
@@ -19,11 +20,11 @@ export function addApprove(program: Command): void {
     const options = command.optsWithGlobals<RolloutOptions & FileOption & { readonly by?: string }>()
     const by = recordedName(options)
     if (by === null) throw new NoderollError('usage', 'an approval needs a name, and your user has none; add --by NAME')
-    const cluster = await clusterOf(argument, options)
-    await connected(options, async ({ noderoll, output }) => {
-      const rollout = await noderoll.findRollout(cluster, options.workflowId)
+    const asked = await readAnySubject(argument, options)
+    await connected(options, async (session) => {
+      const rollout = await ownRollout(session, asked, options.workflowId)
       const approval = await rollout.approve({ stage: stage ?? (await waitingStage(rollout)), by })
-      output.answer(approval, (given) => `${given.by} approved stage ${given.stage} of ${cluster}`)
+      session.output.answer(approval, (given) => `${given.by} approved stage ${given.stage} of ${rollout.cluster}`)
     })
   })
 }

@@ -1,6 +1,13 @@
 import { type Command, Option } from 'commander'
 import { checkCluster } from '../client/check-cluster.js'
+import { useOwnLogin } from '../local/own-login.js'
 import { moveOptions, type SelectionOptions } from './input/drain-options.js'
+import {
+  addImpersonation,
+  type ImpersonationOptions,
+  impersonationIn,
+  impersonationWords,
+} from './input/impersonation.js'
 import { names } from './input/job-options.js'
 import { kubectlOptions } from './input/kubectl-options.js'
 import type { GlobalOptions } from './input/options.js'
@@ -9,7 +16,7 @@ import { checkText } from './output/check-text.js'
 import { EXIT } from './output/exit-codes.js'
 import { createOutput } from './output/output.js'
 
-interface CheckFlags extends GlobalOptions, PlanViewOptions, SelectionOptions {
+interface CheckFlags extends GlobalOptions, PlanViewOptions, SelectionOptions, ImpersonationOptions {
   readonly kubeconfig?: string
   readonly context?: string
   readonly node?: readonly string[]
@@ -35,6 +42,7 @@ export function addCheck(program: Command): void {
     .addOption(new Option('--node <name>', 'Check only this node; repeat it for several').argParser(names))
     .option('-l, --selector <labels>', 'Check only the nodes with these labels')
   for (const option of moveOptions()) command.addOption(option)
+  addImpersonation(command)
   command
     .addOption(
       new Option('--only-namespace <name>', 'Report only this namespace; repeat it for several').argParser(names),
@@ -62,6 +70,7 @@ async function check(named: readonly string[], flags: CheckFlags): Promise<void>
     verbose,
     strict,
   } = flags
+  useOwnLogin(impersonationIn(flags))
   const report = await checkCluster({
     kubeconfig,
     context,
@@ -74,7 +83,7 @@ async function check(named: readonly string[], flags: CheckFlags): Promise<void>
     dryRun,
     usesTerminal: true,
   })
-  const toCluster = kubectlOptions({ kubernetes: { kubeconfig, context } })
+  const toCluster = [...kubectlOptions({ kubernetes: { kubeconfig, context } }), ...impersonationWords(flags)]
   flags.knownSpec.useKubectl(toCluster)
   const output = createOutput(flags.output, flags.knownSpec)
   const warnings = [...(flags.namespace === undefined ? [] : [NO_FILTER]), ...(report.warnings ?? [])]

@@ -4,11 +4,13 @@ import { addApprove } from './approve.js'
 import { COUNT_ADVICE, countIn } from './input/job-options.js'
 import { addKubeconfigOptions } from './input/kubeconfig-target.js'
 import { byOption, type RolloutOptions, recordedName, requireAllOption, workflowIdOption } from './input/options.js'
-import { addClusterArgument, clusterAndValue, clusterOf, type FileOption } from './input/spec-argument.js'
+import { addClusterArgument, clusterAndValue, type FileOption, readAnySubject } from './input/spec-argument.js'
 import type { Output } from './output/output.js'
 import { progressText } from './output/progress-text.js'
 import { connected } from './session/connected.js'
 import { followRollout } from './session/follow-rollout.js'
+import { ownRollout } from './session/own-rollout.js'
+import { shown } from './session/shown-rollout.js'
 
 type Act = (rollout: RolloutHandle, output: Output, command: Command) => Promise<void>
 
@@ -28,7 +30,7 @@ export function addControls(program: Command): void {
 
   add('pause', 'Pause a rollout when its cordoned nodes are done', async (rollout, output) => {
     await rollout.pause()
-    sent(rollout, output, { signal: 'pause' }, 'will pause when its cordoned nodes are done')
+    sent(rollout, output, { signal: 'pause' }, 'will pause when its nodes in progress are done')
   })
 
   add('resume', 'Continue a paused rollout', async (rollout, output) => {
@@ -49,7 +51,7 @@ export function addControls(program: Command): void {
       return sent(rollout, output, { signal: 'cancel', now, by, ended: true }, ended)
     }
     const what = now
-      ? 'will stop soon: it restores nodes whose machines were not stopped yet, and finishes the other nodes in progress'
+      ? 'will stop soon: it evicts no more pods, and returns its unfinished nodes. It first finishes each machine that it has stopped'
       : 'will stop when its nodes in progress are done. To stop sooner, add --now'
     sent(rollout, output, { signal: 'cancel', now, by }, what)
   })
@@ -77,9 +79,9 @@ function rolloutCommand(program: Command, name: string): Command {
 
 async function withRollout(command: Command, argument: string | undefined, act: Act): Promise<void> {
   const options = command.optsWithGlobals<RolloutOptions & FileOption>()
-  const cluster = await clusterOf(argument, options)
-  await connected(options, async ({ noderoll, output }) =>
-    act(await noderoll.findRollout(cluster, options.workflowId), output, command),
+  const asked = await readAnySubject(argument, options)
+  await connected(options, async (session) =>
+    act(await shown(session, await ownRollout(session, asked, options.workflowId)), session.output, command),
   )
 }
 

@@ -47,6 +47,7 @@ export function programOf(groups: CommandGroups, version: string, knownSpec: Kno
 function sayUsageError(text: string, command: Command): string {
   const [what = '', guess] = text
     .replace(/^error: /, '')
+    .replace(/(?<=--(token|password))=.*'/, "'")
     .trim()
     .split('\n')
   const name = command.parent === null ? command.name() : `${command.parent.name()} ${command.name()}`

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import type { CommandContext } from '../local/own-rights.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { addJobOptions, type JobOptions, readJob } from './input/job-options.js'
 import { byOption, requireAllOption } from './input/options.js'
@@ -7,6 +8,7 @@ import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argum
 import type { ExitCode } from './output/exit-codes.js'
 import { sayFirstLine } from './output/first-line.js'
 import { connectedLocally } from './session/connected.js'
+import type { LocalSession } from './session/local-session.js'
 import type { RecordOptions } from './session/run-record.js'
 import type { RunOptions } from './session/run-rollout.js'
 
@@ -34,7 +36,8 @@ export function addRun(program: Command): void {
     .addOption(requireAllOption())
     .addOption(byOption())
     .addOption(reportOption())
-    .option('--no-task-log', "Do not print the end of a failed task's log")
+    .option('--task-log', "Print the end of a failed task's log without a terminal, too")
+    .option('--no-task-log', 'Do not print that log on a terminal either')
     .addHelpText('after', ABOUT)
     .action(async (spec: string | undefined) => {
       const options = command.optsWithGlobals<RunOptions & RecordOptions & JobOptions & FileOption>()
@@ -49,16 +52,17 @@ export async function run(request: RolloutRequest, options: RunOptions & RecordO
   const { runRollout } = await import('./session/run-rollout.js')
   const { RunRecord } = await import('./session/run-record.js')
   const { explainingFailure } = await import('./session/explain-failure.js')
-  const record = new RunRecord(request, options)
-  return record.around(() =>
-    connectedLocally(options, (local) =>
-      record.during(local, (session) =>
-        explainingFailure({ request, options, record, output: session.output }, () =>
-          runRollout(request, options, session),
-        ),
+  const { EarlyPlan } = await import('./session/early-plan.js')
+  const { DrainQueue } = await import('./session/drain-queue.js')
+  const [record, early, queue] = [new RunRecord(request, options), new EarlyPlan(), new DrainQueue(request, options)]
+  const roll = (local: LocalSession): Promise<ExitCode> =>
+    record.during(local, (session) =>
+      explainingFailure({ request, options, record, output: session.output }, () =>
+        runRollout(request, options, session, { early, queue }),
       ),
-    ),
-  )
+    )
+  const plan = (context: CommandContext): void => void (options.continue || early.begin(request, context))
+  return record.around(() => queue.inTurn(() => connectedLocally(options, roll, 'yes', plan)))
 }
 
 function addPath(path: string, others: readonly string[] = []): string[] {

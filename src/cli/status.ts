@@ -1,9 +1,14 @@
 import { type Command, InvalidArgumentError } from 'commander'
+import type { ClusterStatus } from '../api/activities.js'
+import type { TargetRequest } from '../client/check-request.js'
 import { addKubeconfigOptions } from './input/kubeconfig-target.js'
 import type { GlobalOptions } from './input/options.js'
 import type { FileOption } from './input/spec-argument.js'
 import { addClusterArgument, readAnySubject } from './input/spec-argument.js'
+import { readTarget, useDefaultSpecOf } from './input/spec-file.js'
 import { drainStatusText } from './output/drain-status-text.js'
+import { DEFAULT_SPEC } from './output/known-spec.js'
+import type { Output } from './output/output.js'
 import { statusText } from './output/status-text.js'
 import { connectedToCluster } from './session/connected-to-cluster.js'
 
@@ -28,15 +33,39 @@ export function addStatus(program: Command): void {
     .action(async (argument: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<StatusOptions>()
       const asked = await readAnySubject(argument, options)
+      const show = (status: ClusterStatus, output: Output): void =>
+        output.answer(status, (shown, reader) =>
+          (shown.drains ? drainStatusText : statusText)(shown, reader, options.verbose || options.page > 0),
+        )
+      if (await showsDirectly(asked, options, show)) return
       await connectedToCluster(asked, options, async (session, target) => {
         const { noderoll, output } = session
         const { holderNow } = await import('./session/open-rollout.js')
         const status = await noderoll.clusterStatus(target, options.page)
-        output.answer({ ...status, ...(await holderNow(session, status)) }, (shown, reader) =>
-          (shown.drains ? drainStatusText : statusText)(shown, reader, options.verbose || options.page > 0),
-        )
+        show({ ...status, ...(await holderNow(session, status)) }, output)
       })
     })
+}
+
+/** The name of a cluster stands for the target of its last rollout here, or else for the default spec. */
+async function showsDirectly(
+  asked: string | TargetRequest,
+  options: StatusOptions,
+  show: (status: ClusterStatus, output: Output) => void,
+): Promise<boolean> {
+  const [{ answeredWithoutServer }, { storedTarget }, { stateFolder }] = await Promise.all([
+    import('./session/without-server.js'),
+    import('../local/stored-target.js'),
+    import('../local/state-folder.js'),
+  ])
+  const ofName = async (name: string): Promise<TargetRequest | null> =>
+    storedTarget(stateFolder(process.env), name) ??
+    ((await useDefaultSpecOf(name, options.knownSpec)) ? readTarget(DEFAULT_SPEC, options.knownSpec) : null)
+  const target = typeof asked === 'string' ? await ofName(asked) : asked
+  if (target === null) return false
+  return answeredWithoutServer(options, async ({ statusDirectly }, context, output) =>
+    show(await statusDirectly(target, options.page, context), output),
+  )
 }
 
 function parsePage(text: string): number {

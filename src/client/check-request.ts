@@ -44,6 +44,6 @@ function valid<T>(checked: Parsed<T>, source: Document | undefined): T {
   if (parsed.ok) return parsed.value
   const { problems } = parsed
   const count = problems.length === 1 ? '1 mistake' : `${problems.length} mistakes`
-  const message = `nothing was sent to Temporal, because the spec has ${count}: ${sayProblems(problems)}`
+  const message = `nothing was changed, because the spec has ${count}: ${sayProblems(problems)}`
   throw new NoderollError('invalidSpec', message, { problems, type: 'InvalidSpec' })
 }

@@ -1,4 +1,5 @@
 import { Client, Connection } from '@temporalio/client'
+import type { PayloadCodec } from '@temporalio/common'
 import type { ConnectionSettings } from './connection-settings.js'
 import { NoderollError } from './noderoll-error.js'
 import { retriesUntilClosed } from './retries.js'
@@ -13,7 +14,7 @@ const WITHOUT_ADDRESS =
   'Only the computer of a run can steer or report it; from here, use: noderoll status --file SPEC'
 
 /** Connects to Temporal. The caller must close the connection. */
-export async function connectClient(settings: ConnectionSettings): Promise<Client> {
+export async function connectClient(settings: ConnectionSettings, codec?: PayloadCodec): Promise<Client> {
   const route = await routeToTemporal(settings.address.value)
   const connection = Connection.lazy({
     ...clientOptions(settings, route),
@@ -26,7 +27,13 @@ export async function connectClient(settings: ConnectionSettings): Promise<Clien
     await connection.close()
     throw await cannotReach(settings, error, WITHOUT_ADDRESS)
   }
-  return tolerantClient(new Client({ connection, namespace: settings.namespace.value }))
+  return tolerantClient(
+    new Client({
+      connection,
+      namespace: settings.namespace.value,
+      dataConverter: { payloadCodecs: codec ? [codec] : [] },
+    }),
+  )
 }
 
 /** Returns an error that explains why Temporal is not reachable, and where its address was configured. */

@@ -25,7 +25,7 @@ export interface ListedRollout {
   readonly startedAt: string
   readonly endedAt: string | null
   readonly by: string | null
-  /** The change in one line. Missing if the rollout has no plan, and for older noderoll versions. */
+  /** The change in one line. Missing if the rollout has no plan. */
   readonly change?: string
   /** Null if the rollout has no result. */
   readonly nodesDone: number | null
@@ -94,6 +94,7 @@ async function endOf(
   } catch (error) {
     const ended = temporalError(error, { what: `workflow ${workflowId}`, workflowId })
     const nodesDone = ended.result?.done.count ?? null
+    if (ended.type === 'Incomplete') return { outcome: 'incomplete', nodesDone }
     if (ended.kind === 'cancelled') return { outcome: 'cancelled', nodesDone }
     if (ended.kind === 'failed') return { outcome: status.name === 'TERMINATED' ? 'terminated' : 'failed', nodesDone }
     if (ended.type === null) throw ended

@@ -7,7 +7,7 @@ const CLOSE_EVENT = 2
 export async function newestRun(client: Client, workflowId: string, firstRunId: string): Promise<string> {
   const { runId, raw } = await client.workflow.getHandle(workflowId).describe()
   if (raw.workflowExecutionInfo?.firstRunId === firstRunId) return runId
-  for (let run = firstRunId; ; ) {
+  for (let run = firstRunId; ;) {
     const next = (await resetTo(client, workflowId, run)) ?? (await continuedIn(client, workflowId, run))
     if (next === null) return run
     run = next

@@ -60,3 +60,12 @@ export class NoderollError extends Error {
     this.remedies = details.remedies ?? []
   }
 }
+
+/** Error kinds for workflows that failed before they changed a node. All other failures get the kind `failed`. */
+export const KIND_OF_FAILURE: { readonly [type in FailureType]?: ErrorKind } = {
+  InvalidSpec: 'invalidSpec',
+  SettingsRefused: 'refused',
+  NotAllowed: 'refused',
+  ClusterBusy: 'busy',
+  Unreachable: 'unreachable',
+}

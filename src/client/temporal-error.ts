@@ -5,10 +5,11 @@ import {
   WorkflowUpdateFailedError,
 } from '@temporalio/client'
 import { ApplicationFailure, CancelledFailure, TerminatedFailure } from '@temporalio/common'
-import { type FailureType, failedOf } from '../api/failures.js'
+import { failedOf } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
-import { type ErrorKind, NoderollError } from './noderoll-error.js'
+import { KIND_OF_FAILURE, NoderollError } from './noderoll-error.js'
 import { NEVER_BEGUN } from './picked-up.js'
+import { todaysResult } from './report/older-history.js'
 import { CODE, statusOf, unreachable } from './service-error.js'
 
 /** Data about a Temporal call for its error messages. Example of `what`: `rollout of prod-eu`. */
@@ -69,7 +70,7 @@ function endedBadly(error: WorkflowFailedError, { what, isRelease = false }: Ask
     return new NoderollError('cancelled', `${what} was ${cause.message}; nothing was changed`, { cause: error })
   }
   if (cause instanceof TerminatedFailure) {
-    const message = `${what} was terminated (${cause.message}). After a terminated rollout, nodes can stay cordoned. To uncordon them, start the rollout again, or run noderoll release`
+    const message = `${what} was terminated (${cause.message}). After a terminated rollout, nodes can stay cordoned. To uncordon them, start the rollout again, or run noderoll release --file SPEC`
     return new NoderollError('failed', message, { cause: error })
   }
   const { type, message, remedies } = failedOf(cause, what)
@@ -84,19 +85,10 @@ function endedBadly(error: WorkflowFailedError, { what, isRelease = false }: Ask
   })
 }
 
-/** Error kinds for workflows that failed before they changed a node. All other failures get the kind `failed`. */
-const KIND_OF_FAILURE: { readonly [type in FailureType]?: ErrorKind } = {
-  InvalidSpec: 'invalidSpec',
-  SettingsRefused: 'refused',
-  NotAllowed: 'refused',
-  ClusterBusy: 'busy',
-  Unreachable: 'unreachable',
-}
-
 /** Returns null if the value is not the result of a rollout. */
 export function asResult(details: unknown): RolloutResult | null {
   const is = typeof details === 'object' && details !== null && 'cluster' in details && 'outcome' in details
-  return is ? (details as RolloutResult) : null
+  return is ? todaysResult(details as RolloutResult) : null
 }
 
 export function alreadyRunning({ what, workflowId }: Asked, cause?: unknown): NoderollError {

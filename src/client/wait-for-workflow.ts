@@ -70,11 +70,9 @@ const NO_STEP_WORKER = 'no worker takes the next step; start a worker with: node
 /** The steps that are slow in a large cluster. The names of activities mean nothing to an operator. */
 const DOING: Readonly<Record<string, string>> = {
   readPlan: 'checking the nodes and their workloads',
-  readTaskPlan: 'asking each host what it needs',
   planSteering: 'checking the stages, windows and gates',
   readStatus: 'checking the nodes and their machines',
   checkSettings: 'checking the settings against the machines',
-  checkTask: 'asking each host what it needs',
   takeLease: 'checking the lock of the cluster',
 }
 

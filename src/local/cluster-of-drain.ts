@@ -2,34 +2,52 @@
 
 import { createHash } from 'node:crypto'
 import { NoderollError } from '../client/noderoll-error.js'
+import { nameWithId } from '../core/cluster/cluster-name.js'
 import { rolesIn } from '../core/cluster/drain-roles.js'
 import { type Finding, sayFinding } from '../core/findings/finding.js'
 import { selectionRefusals } from '../core/goals/drain.js'
-import { isSameRollout } from '../core/model/holder.js'
+import { parseHolder } from '../core/model/holder.js'
 import type { NodeDrain } from '../core/model/node-drain.js'
 import type { KubernetesAccess } from '../core/model/spec.js'
 import { drainRightsRefusals } from '../ports/drain-rights.js'
 import { PortError } from '../ports/errors.js'
+import { ContextConfig } from '../providers/kubernetes/kubeconfig/context-config.js'
 import { loadKubeConfig } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
+import { UNVERIFIED } from '../providers/kubernetes/kubeconfig/own-login.js'
 import { kubernetes as kubernetesField } from '../spec/fields.js'
-import { nameForCluster } from './init/cluster-name.js'
+import { clusterNameOf } from './init/cluster-name.js'
 import { readCluster } from './init/read-cluster.js'
+
+export { hasOnlyPodLogin } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
 
 export function currentContext(path: string | null): string {
   return configOf({ kind: 'kubeconfig', path, context: null, endpoints: [], namespace: '' }).currentContext
 }
 
+/** Leaves room for the id. */
+const LONGEST_NAME = 54
+
+/** Returns the address of the API server, or null if this computer cannot tell it. */
+export function serverOf(kubernetes: unknown): string | null {
+  const { data: access } = kubernetesField.safeParse(kubernetes)
+  try {
+    return (access?.kind === 'kubeconfig' && loadKubeConfig(access).getCurrentCluster()?.server) || null
+  } catch (error) {
+    if (error instanceof PortError) return null
+    throw error
+  }
+}
+
 export interface ClusterOfDrain {
-  /** The stored name of the cluster, or a guess. */
+  /** The stored name of the cluster, or a guess. Contexts in two regions can have one name, so a guess has an id. */
   readonly cluster: string
-  /** True if a job that changes machines holds the lock. */
-  readonly runsOtherJob: boolean
 }
 
 /** Throws if `drain` could not begin. */
 export function clusterOfDrain(kubernetes: unknown, drain?: NodeDrain): Promise<ClusterOfDrain> {
   const access = kubernetesField.parse(kubernetes)
   const config = configOf(access)
+  if (drain && config instanceof ContextConfig && config.isUnverified) process.stderr.write(`noderoll: ${UNVERIFIED}\n`)
   return readCluster(access, async (connections, signal) => {
     const { cluster, records } = connections
     if (drain) refuse('refused', await drainRightsRefusals(connections, access.namespace, signal))
@@ -42,12 +60,13 @@ export function clusterOfDrain(kubernetes: unknown, drain?: NodeDrain): Promise<
     }
     // A drain may not read the namespace kube-system. The address of the server tells clusters apart, too.
     const server = config.getCurrentCluster()?.server ?? ''
-    const identity = async (): Promise<string> => createHash('sha256').update(server).digest('hex')
-    const context = config.currentContext
-    return {
-      cluster: record.value.cluster ?? (await nameForCluster({ context, atProvider: undefined, identity })),
-      runsOtherJob: isSameRollout(record.value.rollout, lease.value.holder),
-    }
+    const guess = nameWithId(
+      clusterNameOf(config.currentContext).slice(0, LONGEST_NAME),
+      createHash('sha256').update(server).digest('hex'),
+    )
+    // Whoever holds the lock of this cluster works on it, under whichever name.
+    const ofHolder = /^cluster-rollout\/([^/]+)$/.exec(parseHolder(lease.value.holder ?? '')?.workflowId ?? '')?.[1]
+    return { cluster: record.value.cluster ?? ofHolder ?? guess }
   })
 }
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -14,7 +14,7 @@ import { NoderollError } from '../client/noderoll-error.js'
 import { whyUnreachable } from '../client/why-unreachable.js'
 import { printableLine } from '../core/text/printable.js'
 import { isAlive, POLL_MS, stopProcess } from './processes.js'
-import { FOR_OTHERS, PRIVATE_FILE, readState, writeState } from './state-folder.js'
+import { databaseIn, FOR_OTHERS, PRIVATE_FILE, readState, writeState } from './state-folder.js'
 
 export const LOOPBACK = '127.0.0.1'
 const START_MS = 60_000
@@ -43,12 +43,7 @@ export type DevServer = z.output<typeof devServer>
 type Addresses = Pick<DevServer, 'port' | 'uiHost' | 'uiPort'>
 
 const recordIn = (folder: string): string => join(folder, 'server.json')
-const databaseIn = (folder: string): string => join(folder, 'temporal.db')
 const logIn = (folder: string): string => join(folder, 'temporal.log')
-
-export function hasDatabase(folder: string): boolean {
-  return existsSync(databaseIn(folder))
-}
 
 /** Returns the server of this folder if it runs. Its process id and its port may belong to other programs by now. */
 export async function runningDevServer(folder: string): Promise<DevServer | null> {

@@ -1,26 +1,30 @@
 import { randomUUID } from 'node:crypto'
-import { join } from 'node:path'
+import type { Connection } from '@temporalio/client'
 import { z } from 'zod'
 import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
 import type { AcceptResult } from '../api/changes.js'
-import { checkRollout, checkTarget, type TargetRequest } from '../client/check-request.js'
+import { checkTarget, type TargetRequest } from '../client/check-request.js'
+import { isOlderRun } from '../client/generation-of-run.js'
 import { NoderollClient, type ReleaseOptions, type StartOptions } from '../client/noderoll-client.js'
 import { NoderollError } from '../client/noderoll-error.js'
 import { wasPickedUp } from '../client/picked-up.js'
 import type { RolloutHandle } from '../client/rollout-handle.js'
-import { firstRequest, runningRollouts } from '../client/running-rollouts.js'
+import { firstRequest, isRunning, rolloutWorkflowId, runningRollouts } from '../client/running-rollouts.js'
 import { callTemporal } from '../client/temporal-error.js'
 import { sayCommand } from '../core/findings/reader.js'
 import { hasNoMachines } from '../core/model/node-drain.js'
 import type { Target } from '../core/model/spec.js'
 import type { Task } from '../core/model/task.js'
+import { temporalExecutions } from '../providers/temporal/executions.js'
 import type { AcceptRequest } from '../spec/acceptance.js'
 import type { RolloutRequest } from '../spec/schema.js'
+import type { ReadContext } from './direct-reads.js'
 import { isInterrupted } from './interrupted.js'
 import { isOwnQueue, ownQueue } from './own-queue.js'
+import { targetOf } from './own-rights.js'
 import type { LocalContext, OwnWorkers } from './own-workers.js'
 import type { RunLock } from './run-lock.js'
-import { readState, writeState } from './state-folder.js'
+import { storedTarget, storeTarget } from './stored-target.js'
 
 export interface Unfinished {
   readonly rollout: RolloutHandle
@@ -36,6 +40,7 @@ export interface Unfinished {
 export class LocalClient extends NoderollClient {
   readonly #context: LocalContext
   #workers: Promise<OwnWorkers> | null = null
+  #working: Promise<unknown> | undefined
   #lock: RunLock | undefined
 
   constructor(context: LocalContext) {
@@ -48,17 +53,12 @@ export class LocalClient extends NoderollClient {
     this.#lock = lock
   }
 
-  override planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return this.#withWorker(
-      request,
-      randomUUID(),
-      (noderoll) => noderoll.planRollout(request),
-      checkRollout(request).job?.task,
-    )
+  override async planRollout(request: RolloutRequest): Promise<PlanReport> {
+    return (await import('./direct-reads.js')).planDirectly(request, this.#reading)
   }
 
-  override clusterStatus(request: TargetRequest, page?: number): Promise<ClusterStatus> {
-    return this.#withWorker(request, randomUUID(), (noderoll) => noderoll.clusterStatus(request, page))
+  override async clusterStatus(request: TargetRequest, page = 0): Promise<ClusterStatus> {
+    return (await import('./direct-reads.js')).statusDirectly(request, page, this.#reading)
   }
 
   override acceptFailure(request: AcceptRequest): Promise<AcceptResult> {
@@ -70,23 +70,28 @@ export class LocalClient extends NoderollClient {
   }
 
   /** The rollout moves only while `workOn` provides its worker. */
-  override startRollout(request: RolloutRequest, options?: StartOptions): Promise<RolloutHandle> {
-    return this.#clientOf(ownQueue(targetOf(request))).startRollout(request, options)
+  override async startRollout(request: RolloutRequest, options?: StartOptions): Promise<RolloutHandle> {
+    const [{ client, signatures }, target] = [this.#context, targetOf(request)]
+    const workflowId = options?.workflowId ?? rolloutWorkflowId(target.cluster)
+    // A running rollout needs its key, and Temporal refuses a second one.
+    if (signatures && !(await isRunning(client, workflowId))) signatures.renew(workflowId)
+    return this.#clientOf(ownQueue(target)).startRollout(request, options)
   }
 
   /** Runs the rollouts of this target until `close`. Call it only after the user has confirmed the spec. */
   async workOn(request: TargetRequest, task?: Task): Promise<void> {
     const target = targetOf(request)
-    const file = this.#targetFile(target.cluster)
+    const { folder } = this.#context
     // A later command that names the cluster must still reach the machines of an earlier rollout.
-    const earlier = hasNoMachines(target) ? readState(file, z.custom<TargetRequest>()) : null
-    if (earlier === null || hasNoMachines(targetOf(earlier))) writeState(file, checkTarget(request))
-    await this.#startWorker(ownQueue(target), target, task)
+    const earlier = hasNoMachines(target) ? storedTarget(folder, target.cluster) : null
+    if (earlier === null || hasNoMachines(targetOf(earlier))) storeTarget(folder, checkTarget(request))
+    this.#working ??= this.#startWorker(ownQueue(target), target, task)
+    await this.#working
   }
 
   /** Does not ask Temporal: other users can store targets there, and this process would open their kubeconfigs. */
   override async lastTarget(cluster: string): Promise<TargetRequest> {
-    const target = readState(this.#targetFile(cluster), z.custom<TargetRequest>())
+    const target = storedTarget(this.#context.folder, cluster)
     if (target !== null) return target
     throw new NoderollError('notFound', `noderoll run has not rolled ${cluster} here; name its spec with --file`)
   }
@@ -133,6 +138,8 @@ export class LocalClient extends NoderollClient {
       }
       await this.#forgetLastWorker(workflowId)
       const firstRunId = raw.workflowExecutionInfo?.firstRunId || runId
+      if (await isOlderRun(client, { workflowId, runId: firstRunId }))
+        this.#context.signatures?.trustIfNeverSigned(workflowId)
       const rollout = this.rollout(cluster, workflowId, firstRunId)
       const change = typeof memo?.change === 'string' ? memo.change : null
       return { rollout, request: await firstRequest(client, workflowId), change, drainCommand }
@@ -145,16 +152,19 @@ export class LocalClient extends NoderollClient {
     this.#lock?.close()
   }
 
-  /** Uses a separate task queue, so that a plan does not continue an interrupted rollout. */
-  async #withWorker<T>(
-    request: TargetRequest,
-    job: string,
-    act: (noderoll: NoderollClient) => Promise<T>,
-    task?: Task,
-  ): Promise<T> {
+  get #reading(): ReadContext {
+    const { client, settings } = this.#context
+    const place = { namespace: settings.namespace.value, taskQueue: '', address: settings.address.value }
+    const chain: ReadContext['chain'] = async (...input) =>
+      (await temporalExecutions(client.connection as Connection, place, [])).chain(...input)
+    return { ...this.#context, chain, ownLock: this.#lock }
+  }
+
+  /** Uses a separate task queue, so that the job does not continue an interrupted rollout. */
+  async #withWorker<T>(request: TargetRequest, job: string, act: (noderoll: NoderollClient) => Promise<T>): Promise<T> {
     const target = targetOf(request)
     const taskQueue = `${ownQueue(target)}/${job}`
-    const stop = await this.#startWorker(taskQueue, target, task)
+    const stop = await this.#startWorker(taskQueue, target)
     return act(this.#clientOf(taskQueue)).finally(stop)
   }
 
@@ -172,14 +182,6 @@ export class LocalClient extends NoderollClient {
   #clientOf(taskQueue: string): NoderollClient {
     return new NoderollClient({ client: this.#context.client, taskQueue, onWait: this.#context.note })
   }
-
-  #targetFile(cluster: string): string {
-    return join(this.#context.folder, 'targets', `${encodeURIComponent(cluster)}.json`)
-  }
-}
-
-function targetOf(request: TargetRequest): Target {
-  return checkRollout(checkTarget(request)).target
 }
 
 /** Returns the command that has started a workflow, if it is `noderoll drain`. It ends with `--file SPEC`. */

@@ -1,33 +1,30 @@
 import { createWriteStream, renameSync, statSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@temporalio/client'
-import { NativeConnection, Worker } from '@temporalio/worker'
-import type { ConnectionSettings, Sources } from '../client/connection-settings.js'
+import { type ActivityInterceptorsFactory, NativeConnection, Worker } from '@temporalio/worker'
+import { failure } from '../api/failures.js'
 import { NoderollError } from '../client/noderoll-error.js'
 import { lastPolls } from '../client/task-queue.js'
 import { routeToTemporal, workerOptions } from '../client/temporal-route.js'
 import type { Target } from '../core/model/spec.js'
 import type { Task } from '../core/model/task.js'
 import type { OwnLock } from '../ports/own-lock.js'
-import { useSudoPassword } from '../providers/ssh/sudo/own-password.js'
-import { sayProblems } from '../spec/say-problems.js'
 import { ownBundle } from '../worker/bundle.js'
-import { type WorkerConfig, workerConfig } from '../worker/config.js'
 import { createWorker } from '../worker/create-worker.js'
 import { installTelemetry } from '../worker/telemetry.js'
+import { accessOfCommand, type CommandContext } from './own-rights.js'
 import { POLL_MS } from './processes.js'
+import type { Signatures } from './signatures.js'
 import { createPrivateFolder, PRIVATE_FILE } from './state-folder.js'
 
 const MOST_LOG_BYTES = 10 * 1024 * 1024
 
-export interface LocalContext {
+export interface LocalContext extends CommandContext {
   readonly client: Client
-  readonly settings: ConnectionSettings
-  readonly sources: Sources
   readonly folder: string
-  readonly sudoPassword?: string | null
-  note(text: string): void
+  /** Only for the local server. */
+  readonly signatures?: Signatures | undefined
   /** Ends the command, which would otherwise wait forever for a worker that has stopped. */
   fail(error: Error): void
 }
@@ -35,28 +32,21 @@ export interface LocalContext {
 /** The workers that run inside a command. */
 export class OwnWorkers {
   readonly #context: LocalContext
-  readonly #config: WorkerConfig
   readonly #connection: NativeConnection
   readonly #stops: (() => Promise<void>)[] = []
 
-  private constructor(context: LocalContext, config: WorkerConfig, connection: NativeConnection) {
+  private constructor(context: LocalContext, connection: NativeConnection) {
     this.#context = context
-    this.#config = config
     this.#connection = connection
   }
 
   static async connect(context: LocalContext): Promise<OwnWorkers> {
-    const config = workerConfig(context.sources)
-    if (!config.ok) {
-      const { problems } = config
-      throw new NoderollError('usage', `the settings are not valid: ${sayProblems(problems)}`, { problems })
-    }
-    if (context.sudoPassword) useSudoPassword(context.sudoPassword)
+    const config = accessOfCommand(context)
     // A replay must get the same times as on every other worker.
     process.env.TZ = 'UTC'
-    installTelemetry(config.value, openLog(context.folder))
+    installTelemetry(config, openLog(context.folder))
     const options = workerOptions(context.settings, await routeToTemporal(context.settings.address.value))
-    return new OwnWorkers(context, config.value, await NativeConnection.connect(options))
+    return new OwnWorkers(context, await NativeConnection.connect(options))
   }
 
   /** Starts a worker for one target, and returns a function that stops it. Without a target, it runs no activity. */
@@ -88,7 +78,14 @@ export class OwnWorkers {
     ownLock?: OwnLock,
   ): Promise<Worker> {
     const { address, namespace, uiAddress } = this.#context.settings
-    const { access, activitiesPerSecond, activitySlots, place, workflowBundle: codePath } = this.#config
+    const { signatures } = this.#context
+    const {
+      access,
+      activitiesPerSecond,
+      activitySlots,
+      place,
+      workflowBundle: codePath,
+    } = accessOfCommand(this.#context, task)
     const workflowBundle = codePath === null ? await ownBundle() : { codePath }
     const common = { connection: this.#connection, namespace: namespace.value, taskQueue, workflowBundle }
     if (onlyTarget === null) return Worker.create(common)
@@ -96,15 +93,29 @@ export class OwnWorkers {
       ...common,
       address: address.value,
       uiAddress: uiAddress?.value ?? null,
-      // Any client of the Temporal server can send work, so the worker runs only the task that its user has named.
-      access: { ...access, tasks: task === undefined ? [] : [task.path === null ? task.name : resolve(task.path)] },
+      access,
       onlyTarget,
+      ...(signatures && {
+        codec: signatures.checking,
+        more: { interceptors: { activity: [onlyOwnWork(signatures)] } },
+      }),
       ownLock,
       activitiesPerSecond,
       activitySlots,
       place,
     })
   }
+}
+
+function onlyOwnWork(signatures: Signatures): ActivityInterceptorsFactory {
+  return ({ info: { workflowType, workflowExecution } }) => ({
+    inbound: {
+      execute: (input, next) =>
+        signatures.allows(workflowType, workflowExecution?.workflowId ?? '')
+          ? next(input)
+          : Promise.reject(failure('NotAllowed', 'no command of the owner of this server has started this workflow')),
+    },
+  })
 }
 
 const logIn = (folder: string): string => join(folder, 'worker.log')

@@ -1,9 +1,9 @@
-import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync, utimes, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export const POLL_MS = 50
 const STOP_MS = 5_000
-/** No command holds the lock this long. An older lock names a process id that another program has received since. */
+/** Its holder renews a lock. An older lock names a process id that another program has received since. */
 const STALE_LOCK_MS = 180_000
 
 /** True if this user has a running process with this id. */
@@ -20,12 +20,18 @@ export async function stopProcess(pid: number): Promise<void> {
   }
 }
 
-/** Runs `act` in only one process at a time. */
-export async function withFileLock<T>(path: string, act: () => Promise<T>): Promise<T> {
-  while (!tryLock(path)) await sleep(POLL_MS)
+/** Runs `act` in only one process at a time. `onWait` gets the id of the other process, and may throw. */
+export async function withFileLock<T>(path: string, act: () => Promise<T>, onWait?: (pid: string) => void): Promise<T> {
+  while (!tryLock(path)) {
+    const holder = textIfExists(path)
+    if (holder !== '') onWait?.(holder)
+    await sleep(POLL_MS)
+  }
+  const renewing = setInterval(() => utimes(path, new Date(), new Date(), () => undefined), STALE_LOCK_MS / 10)
   try {
     return await act()
   } finally {
+    clearInterval(renewing)
     rmSync(path, { force: true })
   }
 }

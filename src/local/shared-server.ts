@@ -2,31 +2,11 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConnectionSettings } from '../client/connection-settings.js'
-import { whyUnreachable } from '../client/why-unreachable.js'
-import { type DevServer, hasDatabase, LOOPBACK, runningDevServer, startDevServer } from './dev-server.js'
+import { type DevServer, LOOPBACK, runningDevServer, startDevServer } from './dev-server.js'
 import { isAlive, stopProcess, withFileLock } from './processes.js'
 import { createPrivateFolder } from './state-folder.js'
 
 const WATCH_MS = 2_000
-
-export function isTemporalConfigured({ address, namespace }: ConnectionSettings): boolean {
-  return address.from !== 'default' || namespace.from !== 'default'
-}
-
-/** Decides for a command without `--local`. A server at the default address wins over a local server that is off. */
-export async function prefersLocalServer(settings: ConnectionSettings, folder: string): Promise<boolean> {
-  if (namesWorkers(settings) || !hasDatabase(folder)) return false
-  return (await runningDevServer(folder)) !== null || hasNoServer(settings)
-}
-
-/** True if no server is configured, and none listens at the default address. */
-export async function hasNoServer(settings: ConnectionSettings): Promise<boolean> {
-  return !namesWorkers(settings) && (await whyUnreachable(settings.address.value)) !== null
-}
-
-function namesWorkers(settings: ConnectionSettings): boolean {
-  return isTemporalConfigured(settings) || settings.taskQueue.from !== 'default'
-}
 
 export function settingsFor({ port, uiHost, uiPort }: DevServer, settings: ConnectionSettings): ConnectionSettings {
   const from = 'local server'

@@ -10,7 +10,7 @@ export const FOR_OTHERS = 0o077
 
 /** What noderoll keeps in the state folder. */
 const OWN_ENTRIES = [
-  ...['bin', 'bin/temporal', 'targets', 'users'],
+  ...['bin', 'bin/temporal', 'keys', 'targets', 'users'],
   ...['server.json', 'temporal.db', 'temporal.log', 'worker.log', 'worker.log.old'],
 ]
 
@@ -64,4 +64,10 @@ export function readState<T>(path: string, schema: z.ZodType<T>): T | null {
     const message = `could not read ${path}: it is damaged, or belongs to another user; delete this file`
     throw new NoderollError('usage', message, { cause })
   }
+}
+
+export const databaseIn = (folder: string): string => join(folder, 'temporal.db')
+
+export function hasDatabase(folder: string): boolean {
+  return existsSync(databaseIn(folder))
 }

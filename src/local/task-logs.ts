@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { asForeign } from '../core/text/commands-in-text.js'
 import { printableLine } from '../core/text/printable.js'
+import { mentions } from '../core/text/sentences.js'
 import { answerWithin } from '../ports/deadline.js'
 import { type HostLog, keepOwnLogs } from '../providers/ssh/tasks/own-logs.js'
 
@@ -15,7 +16,7 @@ export class TaskLogs {
 
   /** Returns printable lines for the logs to which `failure` refers. Never throws. */
   async linesFor(failure: string): Promise<string[]> {
-    const named = [...this.#logs.values()].filter(({ path }) => failure.includes(path))
+    const named = [...this.#logs.values()].filter(({ path }) => mentions(failure, path))
     named.sort((a, b) => a.host.localeCompare(b.host, 'en', { numeric: true }))
     const ends = await Promise.all(named.slice(0, MOST_HOSTS).map(endOf))
     return [...new Set(ends)].flatMap((end) => {

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
-import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rename, rm } from 'node:fs/promises'
 import { delimiter, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { NoderollError } from '../client/noderoll-error.js'
@@ -81,33 +81,21 @@ function isProgram(path: string): boolean {
 /** The names of the files come from .goreleaser.yml in temporalio/cli. */
 async function install(release: string, checksum: string | undefined, folder: string, answerMs: number): Promise<void> {
   const name = `temporal_cli_${VERSION}_${PLATFORM}.tar.gz`
-  const archive = await download(`${release}/${name}`, answerMs)
-  if (createHash('sha256').update(archive).digest('hex') !== checksum) {
-    throw new Error(`${name} does not match its checksum`)
-  }
+  const { downloadTo } = await import('../http/download.js')
   const unfinished = await mkdtemp(join(folder, 'download-'))
   try {
-    await writeFile(join(unfinished, name), archive)
+    const archive = join(unfinished, name)
+    const status = await downloadTo(archive, `${release}/${name}`, { connectMs: answerMs, silenceMs: answerMs })
+    if (status !== 200) throw new Error(`the server returned ${status}`)
+    if (
+      createHash('sha256')
+        .update(await readFile(archive))
+        .digest('hex') !== checksum
+    )
+      throw new Error(`${name} does not match its checksum`)
     await promisify(execFile)('tar', ['-xzof', name, 'temporal'], { cwd: unfinished })
     await rename(join(unfinished, 'temporal'), join(folder, 'temporal'))
   } finally {
     await rm(unfinished, { recursive: true, force: true })
-  }
-}
-
-async function download(url: string, answerMs: number): Promise<Buffer> {
-  const [{ Agent, fetch }, { connector }, { proxyFromVariables }] = await Promise.all([
-    import('undici'),
-    import('../http/connector.js'),
-    import('../http/proxy-variables.js'),
-  ])
-  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), answerMs)
-  const dispatcher = new Agent({ connect, headersTimeout: answerMs, bodyTimeout: SILENCE_MS })
-  try {
-    const response = await fetch(url, { dispatcher })
-    if (!response.ok) throw new Error(`the server returned ${response.status}`)
-    return Buffer.from(await response.arrayBuffer())
-  } finally {
-    await dispatcher.destroy()
   }
 }

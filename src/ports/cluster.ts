@@ -84,6 +84,8 @@ export interface Cluster extends Workloads, PodMoves {
   keepPodsOn(nodeName: string, onChange: () => void, beginsWithCache?: boolean): Kept<PodRecord>
   /** Checks whether a DaemonSet exists. A pod can refer to a DaemonSet that has been deleted. */
   daemonSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
+  /** Returns how many more pods of a Job may fail. Without the permission, none may. */
+  retriesOfJob(namespace: string, name: string, signal: Deadline): Promise<number>
   /** Evicts the pod with this UID. If `graceSeconds` is null, the pod's own grace period applies. */
   evict(pod: PodRecord, graceSeconds: number | null, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of `evict`. It takes nothing from a disruption budget. */

@@ -24,6 +24,8 @@ export class PortError extends Error {
   readonly needsLogin: boolean
   /** The HTTP status, if the API server has refused the request. */
   readonly status: number | undefined
+  /** What the API server has said in that case. */
+  readonly answer: string | undefined
 
   constructor(
     kind: PortErrorKind,
@@ -35,6 +37,7 @@ export class PortError extends Error {
       isFinal?: boolean
       needsLogin?: boolean
       status?: number
+      answer?: string
       cause?: unknown
     } = {},
   ) {
@@ -48,6 +51,7 @@ export class PortError extends Error {
     this.isFinal = options.isFinal ?? false
     this.needsLogin = options.needsLogin ?? false
     this.status = options.status
+    this.answer = options.answer
   }
 }
 
@@ -72,4 +76,19 @@ const NOT_ACCEPTED: readonly unknown[] = ['refused', 'conflict', 'throttled', 'c
  */
 export function isNotAccepted(error: unknown): boolean {
   return NOT_ACCEPTED.includes(portErrorKind(error))
+}
+
+/** True if the login lacks a right. An expired login is also `notAllowed`. */
+export function isForbidden(error: unknown): error is PortError {
+  return error instanceof PortError && error.notAllowed && error.status === 403
+}
+
+/** Returns the result of `instead` if the read is forbidden. Throws each other error. */
+export async function unlessForbidden<T, I>(read: Promise<T>, instead: (error: PortError) => I): Promise<T | I> {
+  try {
+    return await read
+  } catch (error) {
+    if (!isForbidden(error)) throw error
+    return instead(error)
+  }
 }

@@ -1,5 +1,6 @@
+import type { JobRun } from '../core/drain/job-runs.js'
 import type { WorkloadRules } from '../core/forecast/hidden-rules.js'
-import type { PodTemplate } from '../core/forecast/move-doubts.js'
+import type { PodTemplate } from '../core/model/pod-template.js'
 import type { LabelSelector, PodRecord } from '../core/model/pods.js'
 import type { Replicas, WorkloadId } from '../core/model/workload-state.js'
 import type { SeenOutages } from '../core/outages/outage-log.js'
@@ -24,6 +25,8 @@ export interface ClusterPods extends PodLookup {
   workloadsOn(node: string): WorkloadId[]
   /** Also includes the running pods of no workload. */
   all(): PodRecord[]
+  /** The runs of the jobs whose pods exist, or have gone since that time. */
+  runsSince(sinceMs: number): JobRun[]
   /** The times in which workloads had no serving pod, as far as this worker has watched. */
   outages(): SeenOutages
 }
@@ -33,16 +36,19 @@ export interface ListedWorkload extends Replicas, WorkloadRules, Pick<Workload, 
 
 /** Reads the workloads of one cluster. Every error is a `PortError`. */
 export interface Workloads {
-  /** Null if noderoll may not list CronJobs, Deployments or StatefulSets. */
+  /** Null if noderoll may not list CronJobs, Jobs, Deployments or StatefulSets. */
   podTemplates(signal: Deadline): Promise<PodTemplate[] | null>
-  /** Reads a workload of one of the `APPS_KINDS`. `gone`: it is deleted. `forbidden`: noderoll lacks the permission. */
-  workload(id: WorkloadId, signal: Deadline): Promise<Workload | 'gone' | 'forbidden'>
+  /**
+   * Reads a workload of one of the `APPS_KINDS`. `gone`: it is deleted. `forbidden`: noderoll lacks the permission.
+   * In a large cluster, a `recent` answer can be old, but no pod of that workload has changed since.
+   */
+  workload(id: WorkloadId, signal: Deadline, freshness?: 'now' | 'recent'): Promise<Workload | 'gone' | 'forbidden'>
   /** Calls `see` once for each pod, and keeps only one page in memory. Returns false if the search ended at its limit. */
   searchPods(search: PodSearch, see: (pod: PodRecord) => void, signal: Deadline): Promise<boolean>
   /** `recent` comes from a watch. It is current, unless its connection has broken silently in the last 15 s. */
   allPods(freshness: 'now' | 'recent', signal: Deadline): Promise<ClusterPods>
   /** Calls `onChange` when `allPods` has other pods for a workload. */
   watchAllPods(onChange: (id: WorkloadId) => void): Watching
-  /** Lists the Deployments, StatefulSets and DaemonSets. */
-  allWorkloads(signal: Deadline): Promise<ListedWorkload[] | 'forbidden'>
+  /** Lists the Deployments, StatefulSets and DaemonSets. In a large cluster, a `recent` list can be 15 s old. */
+  allWorkloads(signal: Deadline, freshness?: 'now' | 'recent'): Promise<ListedWorkload[] | 'forbidden'>
 }

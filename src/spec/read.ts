@@ -3,8 +3,7 @@ import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
 
 export type Parsed<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly problems: readonly Problem[] }
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly Problem[] }
 
 const KINDS: Readonly<Record<string, string>> = {
   object: 'an object',

@@ -142,9 +142,9 @@ export const rolloutSchema = z.strictObject({
     .describe("allow a rollout of the cluster that runs Temporal or noderoll's only worker"),
   slowStart: z
     .boolean()
-    .optional()
+    .default(true)
     .describe(
-      "true: change single nodes until a changed one has run pods, then double the nodes at a time, up to the pool's limit. Default: false",
+      "true: change single nodes until a changed one has run pods, then double the nodes at a time, up to the pool's limit",
     ),
   zones: z
     .enum(['oneAtATime', 'together'])
@@ -160,9 +160,9 @@ export const rolloutSchema = z.strictObject({
     ),
   acceptDataLoss: acceptDataLoss
     .optional()
-    .describe('data that a replacement, a reimage or an eviction may erase. See docs/drain.md'),
-  drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/drain.md'),
-  workloads: workloads.optional().describe('how noderoll checks that workloads recover. See docs/drain.md'),
+    .describe('data that a replacement, a reimage or an eviction may erase. See docs/applications.md'),
+  drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/applications.md'),
+  workloads: workloads.optional().describe('how noderoll checks that workloads recover. See docs/applications.md'),
   ...steeringShape,
   notify: notifyField.optional(),
   preflight: z

@@ -15,6 +15,7 @@ import { UNDO } from '../core/remedies/for-changes.js'
 import { sayAim, stopOf } from '../core/remedies/stop.js'
 import { waysOut } from '../core/remedies/ways-out.js'
 import { bounded, counted, sayNames } from '../core/text/lists.js'
+import { withoutFullStop } from '../core/text/sentences.js'
 import { startingCommand } from './starter.js'
 import type { RolloutState } from './state/rollout-state.js'
 import { stopFailure } from './stop-message.js'
@@ -66,7 +67,7 @@ export function lastErrorOf(
   cluster: string,
 ): string | null {
   const failures = ending.kind === 'failed' ? ending.failures : []
-  const quarantined = (view.quarantined ?? []).filter(({ name }) => !failures.some(({ node }) => node === name))
+  const quarantined = view.quarantined.filter(({ name }) => !failures.some(({ node }) => node === name))
   const reasons: string[] = []
   if (ending.kind === 'cancelled') {
     const by = ending.natively ? 'a Temporal client' : (cancel.by ?? 'the signal "cancel"')
@@ -177,19 +178,15 @@ export function rolloutFailure(
 export function notReleased(result: RolloutResult, why: string): ApplicationFailure {
   const ended = result.outcome === 'done' ? 'finished' : 'was cancelled'
   const message =
-    `Rollout of ${result.cluster} ${ended} after ${counted(result.done.count, 'node')}, but its final cleanup failed: ${trimmed(why)}. ` +
+    `Rollout of ${result.cluster} ${ended} after ${counted(result.done.count, 'node')}, but its final cleanup failed: ${withoutFullStop(why)}. ` +
     'The rollout may still hold the Lease, and nodes may still be cordoned. Fix the cause, then run ' +
     RELEASE_COMMAND
   return withoutStack(failure('ReleaseIncomplete', message, { ...result, remedies: waysOut(result) }))
 }
 
 function failedNode(failed: BatchFailure): FailedNode {
-  const { node, step, type, message } = failed
-  return { node, step, type, reason: message, outcome: sayOutcome(failed) }
-}
-
-function trimmed(sentence: string): string {
-  return sentence.replace(/[.\s]+$/, '')
+  const { node, step, type, message, doubts = [] } = failed
+  return { node, step, type, reason: message, outcome: sayOutcome(failed), ...(doubts.length > 0 && { doubts }) }
 }
 
 function sayOutcome({ node, outcome, machine, step, hasNode }: BatchFailure): string {

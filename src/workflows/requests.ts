@@ -10,6 +10,7 @@ import {
   setMaxUnavailableUpdate,
   waitingSignal,
 } from '../api/messages.js'
+import { areFields } from '../core/findings/further-fields.js'
 import type { PoolCounts } from '../core/model/batch.js'
 import type { MaxUnavailable } from '../core/model/pool.js'
 import { unavailableClamp } from '../core/pools/budget.js'
@@ -27,6 +28,7 @@ export function handleRequests(state: RolloutState): void {
   setHandler(
     cancelSignal,
     (request) => {
+      if (areFields(request) && request.isHandOver === true) requests.handOver()
       const now = request?.now === true
       const by = typeof request?.by === 'string' ? request.by : null
       if (requests.askToCancel(now, by)) display.show()
@@ -84,7 +86,7 @@ async function setMaxUnavailable(
   const named = pools().filter(({ pool, type }) => type === 'worker' && (wanted === undefined || wanted === pool))
   if (named.length === 0) throw invalid(`this rollout has no worker pool${wanted === undefined ? '' : ` ${wanted}`}`)
   const inForce = named.map(({ pool, machines }) => {
-    const { count, clamped } = unavailableClamp(value, machines)
+    const { count, clamped } = unavailableClamp(value, machines, pool)
     return `pool ${pool}: ${clamped ?? `at most ${count} of ${machines} workers may be unavailable`}`
   })
   requests.setMaxUnavailable(Object.fromEntries(named.map(({ pool }) => [pool, value])))

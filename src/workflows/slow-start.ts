@@ -12,7 +12,7 @@ export function withinSlowStart({ spec, fleet }: Rollout, choice: Choice, inProg
   if (!spec.slowStart || choice.kind !== 'batch' || !choice.batch.nodes.some(takesDown)) return choice
   const pace = fleet.slowStartOf(choice.batch.pool)
   const room = pace.slots - inProgress
-  if (room < choice.batch.nodes.length) fleet.look({ ...choice.view, waits: [saySlowStart(pace)] })
+  if (room < choice.batch.nodes.length) fleet.look({ ...choice.view, waits: [saySlowStart(pace, spec.job)] })
   return withinRoom(choice, room)
 }
 

@@ -43,10 +43,14 @@ describe('the abort signal of an activity attempt', () => {
   async function traceOf(request: (attempt: Attempt) => Promise<unknown>) {
     const environment = new MockActivityEnvironment()
     const step = () =>
-      attempting('w-1', async (attempt) => {
-        await Promise.all(Array.from({ length: AT_ONCE }, () => request(attempt)))
-        return getEventListeners(attempt.signal, 'abort').length
-      })
+      attempting(
+        'w-1',
+        async (attempt) => {
+          await Promise.all(Array.from({ length: AT_ONCE }, () => request(attempt)))
+          return getEventListeners(attempt.signal, 'abort').length
+        },
+        { seconds: 60 },
+      )
     const listening = (await environment.run(step)) as number
     // Wait for the warning, because Node.js emits it one tick later.
     await new Promise((resolve) => setImmediate(resolve))
@@ -85,7 +89,7 @@ describe('the heartbeats of an activity attempt', () => {
     let beats = 0
     environment.on('heartbeat', () => beats++)
 
-    await environment.run(() => attempting('w-1', async (attempt) => attempt.mayStillAct()))
+    await environment.run(() => attempting('w-1', async (attempt) => attempt.mayStillAct(), { seconds: 60 }))
 
     expect(beats).toBe(expected)
   })

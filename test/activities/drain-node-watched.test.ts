@@ -1,7 +1,12 @@
+import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { noteEmpty } from '../../src/activities/strategies/drain/note-empty.js'
 import { MARK_KEYS } from '../../src/core/marks/marks.js'
+import { createWorld } from '../../src/worker/world.js'
+import { DRAIN_POLICY } from '../support/builders.js'
 import { NODES } from '../support/kubernetes/bed.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
+import { TEST_ACCESS } from '../support/rollout/access.js'
+import { DrainBed, EXECUTIONS } from '../support/rollout/drain-bed.js'
 import { waitUntil } from '../support/wait.js'
 
 let bed: DrainBed
@@ -20,6 +25,19 @@ describe('a drain that watches its node', () => {
     expect((await bed.parts.admin.ok('GET', `${NODES}/w-1`)).spec.unschedulable).toBe(true)
     expect(await bed.requests({ verb: 'patch' })).toEqual([])
     expect(await bed.evictions()).toEqual([])
+  })
+
+  it('CKS-24 finds its own mark on an emptied node when the step is repeated', async () => {
+    await bed.drain()
+    const input = { ...(await bed.job('w-1')), spec: { drain: DRAIN_POLICY } }
+    const step = noteEmpty(createWorld(EXECUTIONS, TEST_ACCESS))
+    const note = () => new MockActivityEnvironment().run(step, input as never, { seconds: 60 })
+
+    await note()
+    const patches = await bed.requests({ verb: 'patch' })
+
+    expect(await note()).toEqual({})
+    expect(await bed.requests({ verb: 'patch' })).toEqual(patches)
   })
 
   it('CKS-16 CORDON-03 does not write to a node that is already cordoned', async () => {

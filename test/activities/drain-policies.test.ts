@@ -38,7 +38,7 @@ describe('the eviction order of a drain', () => {
     const { evicted } = await drain.end
 
     expect(waits).toContain(
-      'pod default/dns will be evicted after an earlier group of pods (drain.order; by default, critical pods go last)',
+      'pod default/dns will be evicted after an earlier group of pods (by default, critical pods go last)',
     )
     expect(asked.sort()).toEqual(['api', 'web'])
     expect(await bed.evictions()).toEqual([...(await bed.evictions()).slice(0, 2), 'dns'])
@@ -140,7 +140,7 @@ describe('pods that a drain skips or waits for', () => {
 
     expect(await drain.end).toMatchObject({
       evicted: 0,
-      warnings: [expect.stringContaining('drain.unreachableWait, and the kubelet did not report during this time')],
+      warnings: [expect.stringContaining('and the kubelet did not report during this time')],
     })
     expect(await stillThere()).toEqual(['stuck'])
   })

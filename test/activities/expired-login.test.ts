@@ -4,6 +4,7 @@ import { startMachine } from '../../src/activities/machine/start-machine.js'
 import { readStatus } from '../../src/activities/monitoring/read-status.js'
 import { readPlan } from '../../src/activities/plan/read-plan.js'
 import { lookForRelease } from '../../src/activities/release/release.js'
+import type { WorkLimit } from '../../src/api/timing.js'
 import type { World } from '../../src/ports/connections.js'
 import { PortError } from '../../src/ports/errors.js'
 import '../support/temporal/quiet-runtime.js'
@@ -13,14 +14,17 @@ const WORLD = {
   connect: () => Promise.reject(new PortError('unreachable', 'log in', { needsLogin: true })),
 } as unknown as World
 
-it.each<[string, (world: World) => (input: never) => Promise<unknown>, object, boolean]>([
+it.each<[string, (world: World) => (input: never, limit: WorkLimit) => Promise<unknown>, object, boolean]>([
   ['ends the command plan', readPlan, { beforeStart: true }, true],
   ['ends the command status', readStatus, {}, true],
   ['ends the command release before its first write', lookForRelease, {}, true],
   ['does not end the plan inside a rollout', readPlan, {}, false],
   ['does not end the start of a machine', startMachine, {}, false],
 ])('K2 an expired login %s', async (_, step, input, nonRetryable) => {
-  const run = () => step(WORLD)({ spec: { target: { cluster: 'prod' } }, ...input } as never)
+  const run = () =>
+    step(WORLD)({ spec: { target: { cluster: 'prod', machines: { provider: 'simulated' } } }, ...input } as never, {
+      seconds: 600,
+    })
 
   await expect(new MockActivityEnvironment().run(run)).rejects.toMatchObject({ type: 'Unreachable', nonRetryable })
 })

@@ -112,7 +112,8 @@ it('CKS-24 a worker without a free slot postpones a drain, but starts a machine'
   })
   const steps = { drainNode: () => blocked.then(() => 'drained'), startMachine: async () => 'running' }
   const limited = withSlots(steps as unknown as RolloutActivities, 1)
-  const run = (name: keyof typeof steps) => new MockActivityEnvironment().run(async () => limited[name]({} as never))
+  const run = (name: keyof typeof steps) =>
+    new MockActivityEnvironment().run(async () => limited[name]({} as never, { seconds: 600 }))
   const first = run('drainNode')
 
   await expect(run('drainNode')).rejects.toMatchObject({ message: expect.stringContaining('--activity-slots') })
@@ -126,7 +127,7 @@ describe('the report of a restarted kubelet', () => {
 
   it('CKS-18 is replaced by a wait for the node monitor if noderoll may not read Leases', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
-    const leaseRenewal = () => Promise.reject(new PortError('refused', 'forbidden', { notAllowed: true }))
+    const leaseRenewal = () => Promise.reject(new PortError('refused', 'forbidden', { notAllowed: true, status: 403 }))
     const warnings = new Set<string>()
     const check = kubeletReport(
       { connections: { cluster: { leaseRenewal } }, attempt: {} } as unknown as Step,
@@ -138,5 +139,12 @@ describe('the report of a restarted kubelet', () => {
     vi.advanceTimersByTime(5_000)
     expect(await check('w-1')).toEqual({ done: true })
     expect([...warnings]).toEqual([expect.stringContaining('noderoll-node-leases')])
+  })
+
+  it('K2 does not take an expired login for a missing right', async () => {
+    const leaseRenewal = () => Promise.reject(new PortError('refused', 'log in', { notAllowed: true, status: 401 }))
+    const step = { connections: { cluster: { leaseRenewal } }, attempt: {} } as unknown as Step
+
+    await expect(kubeletReport(step, new Set())('w-1')).rejects.toThrow('log in')
   })
 })

@@ -49,18 +49,14 @@ beforeEach(async () => {
 })
 afterEach(() => cloud.close())
 
-/** Returns the context of a step. The step has a time limit of 3 s, and was scheduled `askedMsAgo` ms ago. */
-function environment(askedMsAgo = 0): MockActivityEnvironment {
-  const askedAtMs = Date.now() - askedMsAgo
-  return new MockActivityEnvironment({
-    activityType: 'startMachine',
-    scheduledTimestampMs: askedAtMs,
-    currentAttemptScheduledTimestampMs: askedAtMs,
-    scheduleToCloseTimeoutMs: GIVEN_MS,
-  })
+const LIMIT = { seconds: GIVEN_MS / 1000 }
+
+/** Returns the context of a step whose earlier attempts have worked for `workedMs`. */
+function environment(workedMs = 0): MockActivityEnvironment {
+  return new MockActivityEnvironment({ activityType: 'startMachine', heartbeatDetails: { workedMs } })
 }
 
-const start = (where = environment()) => where.run(startMachine(createWorld(EXECUTIONS, TEST_ACCESS)), job)
+const start = (where = environment()) => where.run(startMachine(createWorld(EXECUTIONS, TEST_ACCESS)), job, LIMIT)
 
 /** Starts a timer with a step's Temporal timeout. Returns a function that reports whether the timer has ended. */
 function temporalTimeout(): () => boolean {
@@ -96,18 +92,19 @@ describe('the time limit of a step', () => {
     },
   )
 
-  it.each([
-    ['ignores its abort signal', 0],
-    ['runs on a worker whose clock is one minute slow', -60_000],
-  ])('CKS-24 a step reports its own error before the Temporal timeout, even if it %s', async (_, askedMsAgo) => {
+  it('CKS-24 a step reports its own error before the Temporal timeout, even if it ignores its abort signal', async () => {
     const hasTimedOut = temporalTimeout()
     const hangs = () =>
-      attempting('w-1', async (attempt) => {
-        await attempt.waitsFor(['node w-2 is not ready'])
-        return new Promise(() => undefined)
-      })
+      attempting(
+        'w-1',
+        async (attempt) => {
+          await attempt.waitsFor(['node w-2 is not ready'])
+          return new Promise(() => undefined)
+        },
+        LIMIT,
+      )
 
-    await expect(environment(askedMsAgo).run(hangs)).rejects.toMatchObject({
+    await expect(environment().run(hangs)).rejects.toMatchObject({
       type: 'Unreachable',
       nonRetryable: true,
       message: expect.stringContaining('did not end within 3 s; it waited for: node w-2 is not ready'),
@@ -134,7 +131,7 @@ describe('the time limit of a step', () => {
   it('CKS-24 a start sends no change to the provider if its Temporal timeout is about to pass', async () => {
     const late = environment(GIVEN_MS - 100)
 
-    await expect(start(late)).rejects.toMatchObject({ type: 'OutcomeUnknown' })
+    await expect(start(late)).rejects.toMatchObject({ type: 'Unreachable' })
 
     expect(cloud.log.acts()).toEqual([])
   })

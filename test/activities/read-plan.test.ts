@@ -12,5 +12,7 @@ it('the plan waits for answers that arrive slowly', async () => {
   const world = { executions: {}, connect: async () => ({ records: { read } }) } as unknown as World
   const spec = { target: { cluster: 'prod', machines: { provider: 'simulated' } }, pools: [] } as unknown as RolloutSpec
 
-  await expect(new MockActivityEnvironment().run(readPlan(world), { spec })).rejects.toThrow('slow reads: true')
+  await expect(new MockActivityEnvironment().run(readPlan(world), { spec }, { seconds: 600 })).rejects.toThrow(
+    'slow reads: true',
+  )
 })

@@ -25,7 +25,7 @@ afterAll(() => bed?.close())
 
 const LIMITS: Limits = {
   ...{ batchSeconds: 1_800, changeReserveSeconds: 600, preflightSeconds: 600, machineSeconds: 600 },
-  ...{ verifySeconds: 60, settleSeconds: 0, waitsForCriticalPods: true, releaseSeconds: 600 },
+  ...{ verifySeconds: 60, settleSeconds: 0, waitsForCriticalPods: true, releaseSeconds: 600, startupTaints: [] },
 }
 
 /** Creates a `World` with a fake machine provider. `openWatches` counts the open pod watches. */
@@ -72,15 +72,18 @@ async function verify(provider: OneMachine, limits: Partial<Limits>, askedSecond
   const job = await bed.job('w-1')
   const environment = new MockActivityEnvironment({
     workflowExecution: { workflowId: randomUUID(), runId: RUN },
-    scheduledTimestampMs: Date.now() - askedSecondsAgo * 1000,
-    scheduleToCloseTimeoutMs: 3_600_000,
+    heartbeatDetails: { workedMs: askedSecondsAgo * 1000 },
   })
-  return await environment.run(verifyHealth(provider.world), {
-    ...job,
-    baseline: { ...job.baseline, bootId: 'before' },
-    settings: someSettings({}),
-    limits: { ...LIMITS, ...limits },
-  })
+  return await environment.run(
+    verifyHealth(provider.world),
+    {
+      ...job,
+      baseline: { ...job.baseline, bootId: 'before' },
+      settings: someSettings({}),
+      limits: { ...LIMITS, ...limits },
+    },
+    { seconds: 3_600 },
+  )
 }
 
 describe('the verify step', () => {

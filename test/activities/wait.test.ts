@@ -7,7 +7,9 @@ import { type Seen, timeLimit, type Waiting, waitFor } from '../../src/activitie
 /** Runs `waitFor` inside an activity, as the steps of a rollout do. */
 async function wait<T>(waiting: Pick<Waiting<T>, 'look' | 'watch' | 'leastSeconds'>): Promise<T> {
   const all = { slowestSeconds: 60, limit: null, ...waiting }
-  return (await new MockActivityEnvironment().run(() => attempting('w-1', (attempt) => waitFor(attempt, all)))) as T
+  return (await new MockActivityEnvironment().run(() =>
+    attempting('w-1', (attempt) => waitFor(attempt, all), { seconds: 600 }),
+  )) as T
 }
 
 describe('waiting for a condition', () => {
@@ -57,7 +59,9 @@ describe('waiting for a condition', () => {
     const limit = timeLimit(1, 'verify.timeout', 'VerifyFailed', 'the node did not pass')
 
     const ended = new MockActivityEnvironment().run(() =>
-      attempting('w-1', (attempt) => waitFor({ ...attempt, sinceScheduledMs: () => nowMs }, { look, limit })),
+      attempting('w-1', (attempt) => waitFor({ ...attempt, sinceScheduledMs: () => nowMs }, { look, limit }), {
+        seconds: 600,
+      }),
     )
 
     await expect(ended).rejects.toThrow(reason)

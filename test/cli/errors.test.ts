@@ -58,7 +58,7 @@ batchTimeout: 1 fortnight
 
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     const [head, ...mistakes] = stderr.trim().split('\n')
-    expect(head).toBe('noderoll: nothing was sent to Temporal, because the spec has 6 mistakes:')
+    expect(head).toBe('noderoll: nothing was changed, because the spec has 6 mistakes:')
     expect(mistakes.map((line) => line.trim().split(':')[0]).sort()).toEqual([
       'batchTimeout',
       'kubernetes',
@@ -82,7 +82,7 @@ batchTimeout: 1 fortnight
       expect({ code, stderr }).toEqual({
         code: 2,
         stderr: expect.stringMatching(
-          /^noderoll: nothing was sent to Temporal, because the spec has 2 mistakes:\n {2}kubernetes/,
+          /^noderoll: nothing was changed, because the spec has 2 mistakes:\n {2}kubernetes/,
         ),
       })
     }
@@ -122,7 +122,7 @@ batchTimeout: 1 fortnight
       'an empty spec',
       ['start', '-f', 'empty.yaml'],
       2,
-      /nothing was sent to Temporal, because the spec has 1 mistake: spec: must be an object, not null/,
+      /nothing was changed, because the spec has 1 mistake: spec: must be an object, not null/,
     ],
     [
       'a Temporal environment that does not exist',

@@ -55,8 +55,8 @@ it('list shows rollouts and notices with their outcomes, and no plans', async ()
   expect(stdout.trimEnd().split('\n')).toEqual([
     expect.stringMatching(/^CLUSTER +RUN ID +STARTED +TOOK +OUTCOME +WHAT$/),
     expect.stringMatching(/Z +interrupted +notice Reboot for w-1$/),
-    expect.stringMatching(/\d[sm] +cancelled +rollout of 0 nodes; workflow by-hand\//),
-    expect.stringMatching(/\d[sm] +done +rollout of 2 nodes; by ada$/),
+    expect.stringMatching(/\d[sm] +cancelled +resize 2 nodes; 0 nodes done; workflow by-hand\//),
+    expect.stringMatching(/\d[sm] +done +resize 2 nodes; by ada$/),
     '',
     'To continue an interrupted rollout, run:',
     '  noderoll worker',

@@ -66,8 +66,9 @@ describe('noderoll, while it watches a rollout in a terminal', () => {
     expect(await screen.ended).toBe(130)
     await screen.shows(`noderoll watch ${cluster}`)
     const lines = screen.everything()
-    expect(lines.slice(2, 9)).toEqual([
+    expect(lines.slice(2, 10)).toEqual([
       `${cluster}: rolling worker, 1 node in progress, 0 done, 1 to go`,
+      'change: resize 2 nodes',
       '',
       'NODE  POOL    STEP   SINCE      WAITS FOR',
       expect.stringMatching(/^w-1 {3}worker {2}drain {2}\d\d:\d\d:\d\dZ$/),
@@ -81,7 +82,7 @@ describe('noderoll, while it watches a rollout in a terminal', () => {
   it.each([
     ['narrower', { cols: 34, rows: 40 }],
     ['wider', { cols: 120, rows: 40 }],
-    ['shorter', { cols: 80, rows: 8 }],
+    ['shorter', { cols: 80, rows: 9 }],
   ])('still shows exactly one progress table after the terminal becomes %s', async (_, size) => {
     const screen = await watching()
 

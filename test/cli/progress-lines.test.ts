@@ -21,6 +21,7 @@ const progress = (changes: Partial<Progress> = {}): Progress => ({
   phase: 'rolling',
   paused: false,
   cancelRequested: 'no',
+  toGo: 2,
   batch: { number: 1, pool: 'worker', recovery: false },
   nodes: [node('w-1')],
   pools: [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 3, unavailable: 0 }],
@@ -34,12 +35,19 @@ const progress = (changes: Partial<Progress> = {}): Progress => ({
   ...changes,
 })
 
+const logOf = (name: string, step: NodeProgress['step'], at = '2026-11-30T11:59:30.000Z') => ({
+  at: NOW,
+  steps: [{ number: 1, node: name, step, at }],
+})
+
 const progressLines = (before: Progress | null, after: Progress, now: string): string[] =>
   logLines(before, after, now).map(({ at, text, command }) => `${shortTime(at)} ${text}${command ? ` ${command}` : ''}`)
 
 describe('the lines that noderoll watch prints', () => {
   it('contain the complete progress at first', () => {
-    expect(progressLines(null, progress({ notes: ['maxUnavailable is clamped to 2'] }), NOW)).toEqual([
+    expect(
+      progressLines(null, progress({ log: logOf('w-1', 'drain'), notes: ['maxUnavailable is clamped to 2'] }), NOW),
+    ).toEqual([
       '11:59:30Z w-1 drain',
       '12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 2 to go',
       '12:00:00Z note: maxUnavailable is clamped to 2',
@@ -51,7 +59,7 @@ describe('the lines that noderoll watch prints', () => {
     ['nothing if only the expected end has changed', { expectedEnd: '2026-11-30T12:30:00.000Z' }, []],
     [
       'the new step of a node, with its start time',
-      { nodes: [node('w-1', { step: 'stop', since: '2026-11-30T11:59:50.000Z' })] },
+      { log: logOf('w-1', 'stop', '2026-11-30T11:59:50.000Z') },
       ['11:59:50Z w-1 stop'],
     ],
     [
@@ -79,7 +87,10 @@ describe('the lines that noderoll watch prints', () => {
     ],
     [
       'the nodes that a limit leaves out of date',
-      { pools: [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unselected: 2, unavailable: 0 }] },
+      {
+        pools: [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unselected: 2, unavailable: 0 }],
+        toGo: 0,
+      },
       ['12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 0 to go, 2 left out'],
     ],
     [
@@ -94,15 +105,15 @@ describe('the lines that noderoll watch prints', () => {
     ],
     [
       'no second headline if only the number of nodes in progress has changed',
-      { nodes: [node('w-1'), node('w-2')] },
+      { nodes: [node('w-1'), node('w-2')], log: logOf('w-2', 'drain') },
       ['11:59:30Z w-2 drain'],
     ],
     [
       'the last node before the end',
-      { phase: 'ended', nodes: [node('w-1', { step: 'done' })] },
+      { phase: 'ended', log: logOf('w-1', 'done') },
       ['11:59:30Z w-1 done', expect.stringContaining('prod: ended')],
     ],
-    ['a restored node', { nodes: [node('w-1', { step: 'putBack' })] }, ['11:59:30Z w-1 restored']],
+    ['a restored node', { log: logOf('w-1', 'putBack') }, ['11:59:30Z w-1 restored']],
     ['the last error', { lastError: 'drain of w-1 failed' }, ['12:00:00Z last error: drain of w-1 failed']],
   ])('report only what is new: %s', (_, changes, expected) => {
     expect(progressLines(progress(), progress(changes), NOW)).toEqual(expected)
@@ -111,7 +122,7 @@ describe('the lines that noderoll watch prints', () => {
   it('repeat the reason for a wait if the next step of the node waits for the same reason', () => {
     const waitsFor = ['the API server']
     const before = progress({ nodes: [node('w-1', { waitsFor })] })
-    const after = progress({ nodes: [node('w-1', { step: 'verify', waitsFor })] })
+    const after = progress({ nodes: [node('w-1', { step: 'verify', waitsFor })], log: logOf('w-1', 'verify') })
 
     expect(progressLines(before, after, NOW)).toEqual([
       '11:59:30Z w-1 verify',
@@ -123,7 +134,7 @@ describe('the lines that noderoll watch prints', () => {
 describe('progress as text', () => {
   it('consists of a headline, a table of nodes and a table of pools', () => {
     const text = progressText(
-      progress({ nodes: [node('w-1'), node('worker-with-a-long-name', { waitsFor: ['this', 'that'] })] }),
+      progress({ toGo: 1, nodes: [node('w-1'), node('worker-with-a-long-name', { waitsFor: ['this', 'that'] })] }),
     )
 
     expect(text.split('\n')).toEqual([

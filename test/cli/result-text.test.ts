@@ -29,7 +29,9 @@ describe('the printed result of a rollout', () => {
   it.each([true, false])('repeats only the warning of the plan that asks for an edit (terminal: %s)', async (live) => {
     const output = { ...createOutput('text'), live }
     const edit = 'the spec still holds the undone change of pool worker'
-    output.hasShownPlan({ warnings: ['planned', edit], findings: [warning('specHoldsUndone', 'worker', edit)] })
+    output.hasShownPlan({
+      findings: [warning('some', 'cluster', 'planned'), warning('specHoldsUndone', 'worker', edit)],
+    })
     const ended = result({ outcome: 'done', warnings: ['planned', 'unforeseen', edit] })
     const rollout = { result: async () => ended, progress: () => Promise.reject(new Error('ended')) }
     const view = { request: () => ({}), show: vi.fn(), note: vi.fn(), close: vi.fn() }

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { clusterOf, specPathOf } from '../../src/cli/input/spec-argument.js'
+import { readAnySubject, specPathOf } from '../../src/cli/input/spec-argument.js'
 import { KnownSpec } from '../../src/cli/output/known-spec.js'
 
 const before = process.cwd()
@@ -31,7 +31,9 @@ it.each([
   ['a path', './prod', {}, 'in-a-file'],
   ['a name that only looks like a file', 'eu.json', {}, 'eu.json'],
 ])('finds the cluster if the user writes %s', async (_, argument, options, cluster) => {
-  expect(await clusterOf(argument, { ...options, knownSpec: new KnownSpec() })).toBe(cluster)
+  const asked = await readAnySubject(argument, { ...options, knownSpec: new KnownSpec() })
+
+  expect(typeof asked === 'string' ? asked : asked.cluster).toBe(cluster)
 })
 
 it('finds the spec, and refuses a word that is no spec', () => {

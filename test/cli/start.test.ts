@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { RolloutRequest } from '../../src/spec/schema.js'
 import { answer } from '../support/proxy.js'
+import { addBudget } from '../support/rollout/batch-pods.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { place } from '../support/rollout/placed-pods.js'
 import { CLUSTER } from '../support/rollout/rollout-bed.js'
 import { waitUntil } from '../support/wait.js'
 
 const WORKFLOW = `cluster-rollout/${CLUSTER}`
-const PODS = '/api/v1/namespaces/default/pods'
 const UI = 'https://temporal.example.com'
 
 describeRollout('noderoll start', { proxy: true }, (bed) => {
@@ -28,7 +29,7 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     await bed.startWorker()
     const kubernetes = { ...bed.target().kubernetes, ...changes.kubernetes }
     const pools = { worker: { offering: 'large' } }
-    return commands.file('spec.json', bed.spec({ pools, ...changes, kubernetes }))
+    return commands.file('spec.json', bed.spec({ pools, drain: { timeout: '3s' }, ...changes, kubernetes }))
   }
   const end = () => bed.endOf(bed.client.workflow.getHandle(WORKFLOW))
   const lastRunId = () =>
@@ -44,15 +45,15 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     return types
   }
 
-  /** No controller would create this pod again, so the plan expects the drain to fail. */
-  async function addBarePod(): Promise<void> {
-    const pod = { nodeName: 'w-1', containers: [{ name: 'debug', image: 'nginx' }] }
-    await bed.kube.api.ok('POST', PODS, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'debug' }, spec: pod })
+  /** Its budget allows no eviction, so the plan expects the drain to fail. */
+  async function addHeldPod(): Promise<void> {
+    await place(bed, 'debug', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+    await addBudget(bed.kube.api, 'debug', 1)
   }
 
   it('warns of a predicted failure on stderr, and starts without a question if there is no terminal', async () => {
     const file = await spec()
-    await addBarePod()
+    await addHeldPod()
 
     const { code, stdout, stderr } = await commands.run(['start', file, '-o', 'json'])
 
@@ -64,7 +65,7 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
 
   it('asks in a terminal before a predicted failure, but not in the terminal of a CI job', async () => {
     const file = await spec()
-    await addBarePod()
+    await addHeldPod()
     const before = await lastRunId()
 
     const screen = commands.screen(['start', file])
@@ -83,7 +84,7 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     const file = await spec()
     expect(await commands.run(['start', file, '--strict', '--watch'])).toMatchObject({ code: 0 })
     const before = await lastRunId()
-    await addBarePod()
+    await addHeldPod()
 
     const undo = await commands.run(['undo', file, '--strict', '-o', 'json'])
     const reboot = await commands.run(['start', file, '--reboot', '--strict', '--no-wait'])

@@ -63,7 +63,7 @@ describe('the temporal commands in the docs', () => {
   }, async () => {
     const { type, save } = await stockShell(bed)
     const pools = { worker: { offering: ['large', 'huge'], rootDiskGiB: 80, maxUnavailable: '10%' } }
-    await save({ ...bed.target(), cluster: CLUSTER, pools, rollout: true, verify: { settle: 0 } })
+    await save({ ...bed.target(), cluster: CLUSTER, pools, rollout: true, verify: { settle: 0, testPod: false } })
 
     const answered: string[] = []
     for (const line of STOCK_LINES) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { hasOffering, makeChangeBad, offerings } from '../support/open-change/bad-change.js'
-import { addBarePod, PODS } from '../support/rollout/batch-pods.js'
+import { addLateBarePod, PODS } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { stockShell } from '../support/temporal/stock-shell.js'
 
@@ -48,7 +48,7 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
   it('CKS-27 retries a reboot that came from another file than rollout.json', async () => {
     await bed.startCluster({ workers: 3 })
     await bed.startWorker()
-    await addBarePod(bed.kube.api, 'debug', 'w-1')
+    addLateBarePod(bed, 'debug', 'w-1')
     const { type, save } = await stockShell(bed)
     const spec = bed.spec({ pools: { worker: { offering: 'small' } } })
     await save({ ...spec, limit: 1 })

@@ -37,7 +37,7 @@ function described(kind: ActionKind, values: ChangedValue[], more: Partial<Chang
 
 function progressOf(change: ChangeDescription, step: NodeStep): Progress {
   return {
-    ...{ cluster: 'prod-eu', change, phase: 'rolling', paused: false, cancelRequested: 'no' },
+    ...{ cluster: 'prod-eu', change, phase: 'rolling', toGo: 3, paused: false, cancelRequested: 'no' },
     ...{ batch: { number: 2, pool: 'worker', recovery: false }, pools: [POOL], done: { count: 1, names: ['w-1'] } },
     ...{ skipped: [], notes: [], waitsFor: [], startedAt: '2026-01-02T03:00:00.000Z', lastError: null },
     expectedEnd: '2026-01-02T04:00:00.000Z',
@@ -50,7 +50,15 @@ function progressOf(change: ChangeDescription, step: NodeStep): Progress {
 
 function held(change: ChangeDescription): Progress {
   const waitsFor = [sayHold(APPROVAL)]
-  return { ...progressOf(change, 'done'), phase: 'waiting', nodes: [], expectedEnd: null, hold: APPROVAL, waitsFor }
+  return {
+    ...progressOf(change, 'done'),
+    phase: 'waiting',
+    toGo: 5,
+    nodes: [],
+    expectedEnd: null,
+    hold: APPROVAL,
+    waitsFor,
+  }
 }
 
 function failureOf(change: ChangeDescription, open: Partial<OpenChange>): RolloutResult {
@@ -236,7 +244,12 @@ describe('a terminal with 80 columns', () => {
     ['needs attention: w-2', { state: 'Alert', marked: [failed], lastError: 'still in quarantine: w-2' }],
     [
       'the last rollout failed; the cluster needs attention: w-2',
-      { state: 'Alert', marked: [failed], lastError: 'w-2: the disk is full' },
+      {
+        state: 'Alert',
+        marked: [failed],
+        failed: [{ node: 'w-2', reason: 'the disk is full' }],
+        lastError: 'w-2: the disk is full',
+      },
     ],
   ])('shows the status "%s", with each error once and without settings of hosts', (words, now) => {
     const text = shown(
@@ -330,6 +343,6 @@ describe('a command in a text', () => {
     ["ada's $& spec.yaml", String.raw`noderoll undo --file 'ada'\''s $& spec.yaml'`],
   ])('names the file %s that the user has named', (path, command) => {
     expect(printed('noderoll undo --file SPEC', COLUMNS, path)).toBe(command)
-    expect(printed('to go back, run noderoll undo', COLUMNS, path)).toBe(`to go back, run:\n  ${command}`)
+    expect(printed('to go back, run noderoll undo --file SPEC', COLUMNS, path)).toBe(`to go back, run:\n  ${command}`)
   })
 })

@@ -53,7 +53,7 @@ describe('the TypeScript client', () => {
     expect(await rollout.progress()).toMatchObject({ phase: 'ended', done: { count: 2 } })
     expect(await rollout.plan()).toMatchObject({ order: [{ pool: 'worker', nodeCount: 2 }], nodeCount: 2 })
     const described = await client.workflow.getHandle(rollout.workflowId).describe()
-    expect(described.memo).toEqual({ cluster, by: 'ci' })
+    expect(described.memo).toEqual({ cluster, by: 'ci', change: 'resize 2 nodes' })
     expect(await described.staticSummary()).toBe(`roll ${cluster}: worker`)
     expect(await described.staticDetails()).toContain('- pool worker: offering large; at most 1 of its nodes at a time')
     expect(await described.staticDetails()).toContain('started by ci')

@@ -14,13 +14,13 @@ const FAULTS: [fault: string, service: string, file: NewFile, reason: RegExp][] 
     'containerd has the wrong folder of CNI plugins',
     'containerd',
     { to: CONTAINERD_CONFIG, replace: '/usr/lib/cni', by: '/opt/cni/bin' },
-    /pod default\/(web|single)-.*(ContainerCreating|sandbox)/,
+    /does not run a test pod \(ContainerCreating/,
   ],
   [
     'runc needs a newer C library',
     'containerd',
     { to: '/usr/sbin/runc', replace: /GLIBC_2\.3\d/, by: 'GLIBC_9.99', mode: '0755' },
-    /pod default\/.*(has not started|is not ready)/,
+    /does not run a test pod/,
   ],
   [
     'kube-proxy cannot reach the API server',

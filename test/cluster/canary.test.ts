@@ -7,7 +7,10 @@ it('fails the soak of a canary that breaks only under pods, and changes no secon
   // Without its CNI plugins, a node is Ready and keeps its DaemonSet pod, but starts no new pod.
   const release = { containerd: { files: [{ to: CONTAINERD_CONFIG, replace: '/usr/lib/cni', by: '/opt/cni/bin' }] } }
 
-  const { errors, changed } = await bed.expectToStop(release, { stages: [{ nodes: 1, soak: 5 }], checkInterval: 2 })
+  // The test pod would find this before the soak.
+  const rules = { stages: [{ nodes: 1, soak: 5 }], checkInterval: 2, verify: { timeout: 45, testPod: false as const } }
+
+  const { errors, changed } = await bed.expectToStop(release, rules)
 
   expect(changed).toHaveLength(1)
   expect(errors).toMatch(new RegExp(`pod\\s+default/\\S+\\s+on\\s+${changed[0]}`, 's'))

@@ -33,7 +33,7 @@ async function deployDatabases(cluster: Cluster): Promise<OperatedDatabase[]> {
 async function followRemedy(plan: string, { programs, hosts, kubeconfig }: Cluster): Promise<void> {
   // The printed kubeconfig has only the worker's rights, so the test uses its own.
   const command = `kubectl ${/kubectl .*?(patch .*?'.*?')/.exec(plan)?.[1]}`
-  expect(command).toContain(' solo ')
+  expect(command).toContain('/solo ')
   await run('/bin/sh', ['-c', command], { env: { PATH: programs.kubectl, HOME: hosts.folder, KUBECONFIG: kubeconfig } })
 }
 

@@ -3,14 +3,15 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import type { pinnedTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
+import { outOfService } from '../rollout/temporal/scenes.js'
 import { offerings } from '../support/open-change/bad-change.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { localServerPid, stopLocalServer, temporalCli } from '../support/rollout/local-commands.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
-import { installRelease, LAST_RELEASE, releasesFrom } from './releases.js'
+import { installRelease, LAST_RELEASE } from './releases.js'
 import { describeUpgrade, expectEachResizedOnce, PATIENT, RESIZE } from './upgrade-bed.js'
 
-for (const release of releasesFrom('d6cf829c')) {
+for (const release of ['d6cf829c', LAST_RELEASE] as const) {
   describeUpgrade('the current commands with the state folder of the release', release, (bed) => {
     it('list its trial, continue it, and keep the address of the Web UI', async () => {
       await bed.startCluster({ workers: 2 })
@@ -44,7 +45,7 @@ async function temporalCliOf(command: string): Promise<string> {
 
 // Temporal's dev server never migrates its database.
 describeUpgrade('the current Temporal CLI with the database of the release', LAST_RELEASE, (bed) => {
-  it('lists and continues a rollout that was killed with its server while a machine was off', async () => {
+  it('lists, ends and continues a rollout that was killed with its server while a machine was off', async () => {
     const { cloud } = await bed.startCluster({ workers: 2 })
     const { command, bundle } = await installRelease(LAST_RELEASE)
     const ofRelease = { TEMPORAL_CLI: await temporalCliOf(command), NODEROLL_WORKFLOW_BUNDLE: bundle }
@@ -63,15 +64,13 @@ describeUpgrade('the current Temporal CLI with the database of the release', LAS
     cloud.onRequest({ call: 'setOffering' }, kill, 'arrival')
     const first = commands.startProgram(process.execPath, [command, ...run], ofRelease)
     expect(await first.ended).toMatchObject({ code: null })
-    const [, runId = 'missing'] = /\(run (\S+)\)/.exec(first.stdout) ?? []
 
     expect((await commands.run(['list', '--local'])).stdout).toMatch(/prod .*interrupted/)
     const next = await commands.run(run)
 
-    expect(next).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining(`continued cluster-rollout/prod (run ${runId})`),
-    })
+    expect(next.stdout + next.stderr).toMatch(/an upgrade of noderoll.*noderoll run.*noderoll undo/s)
+    expect([next.code, offerings(bed), await outOfService(bed)]).toEqual([5, ['large', 'small'], []])
+    expect(await commands.run(run)).toMatchObject({ code: 0 })
     await expectEachResizedOnce(bed)
     expect((await commands.run(['list', '--local'])).stdout).toMatch(/prod .*done/)
     expect(await commands.run(['undo', '--local', '--file', 'rollout.yaml', '--yes'])).toMatchObject({ code: 0 })

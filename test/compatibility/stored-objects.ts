@@ -1,10 +1,12 @@
 import { reattachChange } from '../../src/core/drain/detached.js'
 import { unmarkSpareChange } from '../../src/core/groups/spare-mark.js'
 import { releaseCanaryChange } from '../../src/core/marks/canary.js'
+import { endChange } from '../../src/core/marks/drain.js'
 import type { PodRecord } from '../../src/core/model/pods.js'
 import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
 import type { WirePod } from '../../src/providers/kubernetes/pods/pod-record.js'
 import { stoppedAtMsOf } from '../../src/providers/kubernetes/pods/pod-stop.js'
+import { drainRecordOf } from '../../src/providers/kubernetes/records/drain-data.js'
 import { LEASE } from '../../src/providers/kubernetes/records/lease.js'
 import { type Data, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 
@@ -22,7 +24,17 @@ export interface StoredObjects {
   readonly stoppedPods?: readonly Pick<WirePod, 'metadata' | 'spec'>[]
 }
 
-const CURRENT = { recordOf, readNode, unmarkSpareChange, reattachChange, releaseCanaryChange, stoppedAtMsOf, LEASE }
+const CURRENT = {
+  recordOf,
+  drainRecordOf,
+  endChange,
+  readNode,
+  unmarkSpareChange,
+  reattachChange,
+  releaseCanaryChange,
+  stoppedAtMsOf,
+  LEASE,
+}
 export type Readers = typeof CURRENT
 
 /** Returns what one version of noderoll reads from the objects, and how it would remove its marks. */
@@ -36,6 +48,8 @@ export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
   )
   return {
     record: readers.recordOf(data, 'the record'),
+    ...(data.drain && { drains: readers.drainRecordOf(data, 'the record') }),
+    drainCleanups: nodes.flatMap((node) => readers.endChange(node, 'forgotten') ?? []),
     lock: readers.LEASE.valueIn({ metadata: { annotations: leaseAnnotations }, spec: lease }, 'the Lease'),
     marks: nodes.map(({ marks }) => marks),
     avoided: nodes.map(({ isAvoided }) => isAvoided === true),

@@ -1,19 +1,18 @@
-import { readFile } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
 import type { WorkflowHandle } from '@temporalio/client'
 import { beforeEach, expect, onTestFinished } from 'vitest'
-import { parseAllDocuments } from 'yaml'
 import { progressQuery } from '../../src/api/messages.js'
 import type { RolloutRequest } from '../../src/spec/schema.js'
 import { isCordoned } from '../support/rollout/batch-nodes.js'
 import { type CommandWorker, startCommandWorker } from '../support/rollout/command-worker.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { marksOf, type RolloutBed } from '../support/rollout/rollout-bed.js'
+import type { RolloutEnd } from '../support/rollout/rollout-end.js'
+import { allowTestPod } from '../support/rollout/test-pod-role.js'
 import { compiled } from '../support/run/compiled.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
 import { waitUntil } from '../support/wait.js'
-import { installRelease, isInHistory, type Release, ROOT, releasesFrom } from './releases.js'
+import { installRelease, isInHistory, type Release, releasesFrom } from './releases.js'
 
 const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 
@@ -27,17 +26,20 @@ export const PATIENT = {
   verify: { timeout: '4m', settle: 0 },
 } satisfies Partial<RolloutRequest>
 
+export const ONE_BY_ONE = { ...PATIENT, pools: { worker: { offering: 'large' } } }
 export const RESIZE = { ...PATIENT, pools: { worker: { offering: 'large', maxUnavailable: 2 } } }
 
-/** Groups tests that run programs of a release, in a cluster with the current deploy/records.yaml. */
+/** Groups tests that run programs of a release. */
 export function describeUpgrade(title: string, release: Release, tests: (bed: RolloutBed) => void): void {
   describeRollout(`${title} ${release}`, {}, (bed) => {
     beforeEach(async ({ skip }) => {
       if (!(await isInHistory(release))) skip(`the git history does not contain ${release}; run git fetch --unshallow`)
+      bed.usesDefaults = true
+      await allowTestPod(bed)
       // The first releases refuse the field `workloads`.
       if (!releasesFrom('d6cf829c').includes(release)) bed.workloadsTimeout = null
-      const [configMap] = parseAllDocuments(await readFile(join(ROOT, 'deploy/records.yaml'), 'utf8'))
-      await bed.kube.api.ok('PATCH', RECORD, configMap?.toJS())
+      // As in deploy/records.yaml of the releases.
+      await bed.kube.api.ok('PATCH', RECORD, { data: { version: '1' } })
     })
     tests(bed)
   })
@@ -78,7 +80,7 @@ export async function killWorker(bed: RolloutBed, worker: CommandWorker): Promis
 export async function beginAndKill(
   bed: RolloutBed,
   release: Release,
-  spec: RolloutRequest,
+  spec: object,
   arrange: (kill: () => void) => unknown,
 ): Promise<WorkflowHandle> {
   const worker = await startWorkerOf(bed, release)
@@ -118,4 +120,18 @@ export async function expectEachResizedOnce(bed: RolloutBed): Promise<void> {
 
 export function doneWith(count: number): object {
   return { kind: 'completed', result: { outcome: 'done', done: { count } } }
+}
+
+/** Waits until a worker has handed this run over, and returns the end of the run that has taken its place. */
+export async function endAfterHandOver(bed: RolloutBed, old: WorkflowHandle): Promise<RolloutEnd> {
+  const newest = bed.client.workflow.getHandle(old.workflowId)
+  const hasEnded = async () =>
+    !['RUNNING', 'TERMINATED', 'CONTINUED_AS_NEW'].includes((await newest.describe()).status.name)
+  await waitUntil(hasEnded, { for: 'the end of the hand-over', timeoutMs: 240_000, everyMs: 500 })
+  return bed.endOf(newest)
+}
+
+export function handedOver(...names: string[]): object {
+  const lastError = expect.stringContaining('an upgrade of noderoll')
+  return { kind: 'completed', result: { outcome: 'cancelled', lastError, done: { names } } }
 }

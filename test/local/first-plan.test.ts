@@ -26,7 +26,7 @@ async function commandsWithDefaultAt(port: number): Promise<CommandBed> {
     NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
   })
   onTestFinished(() => commands.close())
-  await commands.file('rollout.yaml', { ...bed.target(), pools: { worker: { offering: 'large' } }, rollout: true })
+  await commands.file('rollout.yaml', bed.spec({ pools: { worker: { offering: 'large' } } }))
   return commands
 }
 

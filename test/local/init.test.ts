@@ -19,8 +19,8 @@ import { CommandBed } from '../support/rollout/command.js'
 import { planOf } from '../support/rollout/jobs.js'
 import { installDriver } from '../support/rollout/own-driver.js'
 import { RolloutBed } from '../support/rollout/rollout-bed.js'
+import { allowTestPod } from '../support/rollout/test-pod-role.js'
 import { freePort } from '../support/run/ports.js'
-import { waitUntil } from '../support/wait.js'
 
 describe('noderoll init', () => {
   let bed: RolloutBed
@@ -51,7 +51,6 @@ describe('noderoll init', () => {
 
     expect(spec.machines.provider).toBe('azure-vm')
     expect(spec.pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64, maxUnavailable: '10%' } })
-    expect(spec.slowStart).toBe(true)
     expect(specText(await survey())).toMatch(/# control:.*# etcd:/s)
   })
 
@@ -63,7 +62,7 @@ describe('noderoll init', () => {
 
   it('turns the control plane on if the cluster has no other nodes', async () => {
     const found = await surveyControlNodes(3, bed.kube.url, '--etcd-servers=https://127.0.0.1:2379')
-    await bed.startWorker()
+    await Promise.all([bed.startWorker(), allowTestPod(bed)])
 
     const spec = parse(specText(found).replace('offering: small', 'offering: large'))
     const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
@@ -101,6 +100,7 @@ describe('noderoll init', () => {
       { select: { machines: ['big'] }, offering: D4 },
     ])
     spec.pools['worker-pool-2'].offering = D2
+    await allowTestPod(bed)
     const { findings }: PlanReport = await (await bed.startType('planRollout', spec)).result()
     expect(findings).toContainEqual(expect.objectContaining({ code: 'smallerNodes' }))
     const end = await bed.endOf(await bed.start({ ...spec, cluster: 'prod', verify: { settle: 0 } }))
@@ -171,25 +171,6 @@ describe('noderoll init', () => {
 
     expect((await surveyCluster({ kubeconfig })).cluster).toBe('prod')
     expect((await surveyCluster({ kubeconfig, ssh: true })).cluster).toMatch(/^kubernetes-[\da-f]{8}$/)
-  })
-
-  it('turns drain.startFirst on only if the user may use it', async () => {
-    await new AzureBed(bed).startCluster({})
-    expect(parse(specText(await survey())).drain).toBeUndefined()
-    expect(specText(await survey())).toContain('#   startFirst: auto')
-
-    const [apiGroup, name] = ['rbac.authorization.k8s.io', 'noderoll-start-first']
-    const bindings = `/apis/${apiGroup}/v1/clusterrolebindings`
-    const subjects = [{ apiGroup, kind: 'User', name: 'noderoll' }]
-    await bed.kube.api.ok('POST', bindings, {
-      metadata: { name },
-      roleRef: { apiGroup, kind: 'ClusterRole', name },
-      subjects,
-    })
-    onTestFinished(async () => void (await bed.kube.api.call('DELETE', `${bindings}/${name}`)))
-    await waitUntil(async () => (await survey()).mayStartFirst, { for: 'the role' })
-
-    expect((await unchangedSpec()).drain).toEqual({ startFirst: 'auto' })
   })
 
   it('ends with the advice to repeat it if the provider did not list the machines', async () => {

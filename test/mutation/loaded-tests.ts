@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { BroadcastChannel } from 'node:worker_threads'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, type RunnerTask, TestRunner } from 'vitest'
 
 interface MutantRun {

@@ -170,6 +170,6 @@ async function releaseAll(world: World): Promise<unknown> {
     rollout: { workflowId: 'release', firstRunId: 'first' },
     ...{ takeOver: null, outcome: null },
   }
-  await new MockActivityEnvironment().run(takeLease(world), input)
-  return await new MockActivityEnvironment().run(release(world), input)
+  await new MockActivityEnvironment().run(takeLease(world), input, { seconds: 600 })
+  return await new MockActivityEnvironment().run(release(world), input, { seconds: 600 })
 }

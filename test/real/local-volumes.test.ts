@@ -52,6 +52,10 @@ describeRollout('a database on a local PersistentVolume', {}, (bed) => {
 
     const end = await bed.roll(REBOOT)
 
-    expect([end.kind, stopped(bed), fewest()]).toEqual(['completed', ['w-2', 'w-3'], 1])
+    expect([end.kind, stopped(bed), fewest()]).toEqual(['failed', ['w-2', 'w-3'], 1])
+    expect(end).toMatchObject({
+      type: 'Incomplete',
+      message: expect.stringContaining('another client has cordoned it'),
+    })
   })
 })

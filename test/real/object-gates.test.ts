@@ -8,6 +8,7 @@ import type { PlanReport } from '../../src/api/activities.js'
 import { inParallel } from '../../src/ports/in-parallel.js'
 import type { RolloutRequest } from '../../src/spec/schema.js'
 import { sayEnd } from '../support/open-change/ends.js'
+import { withSentences } from '../support/plan-sentences.js'
 import { runWorkload } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { stopped } from '../support/rollout/jobs.js'
@@ -19,9 +20,9 @@ const PAGE = readFileSync(`${DEPLOY}/../docs/object-gates.md`, 'utf8')
 const BLOCKS = [...PAGE.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => parse(text))
 const EXAMPLES = BLOCKS.flatMap(({ gates = [] }) => gates).filter(({ objects }) => objects)
 const [LONGHORN, CEPH, CEPH_WITH_NOOUT, POSTGRES] = EXAMPLES
-/** The cluster has no `widgets`, and the chart grants no `jobs`. */
+/** The cluster has no `widgets`, and the chart grants no `ingresses`. */
 const GRANTED: string[] = [...BLOCKS.at(-1).access.gateResources, 'deployments.apps', 'widgets.example.com']
-const ALLOWED = [...GRANTED, 'jobs.batch']
+const ALLOWED = [...GRANTED, 'ingresses.networking.k8s.io']
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 const RBAC = '/apis/rbac.authorization.k8s.io/v1'
@@ -127,11 +128,13 @@ describeRollout('gates on objects, with the permissions of the chart', { keepsWo
     ]
     for (const [index, [gate, status]] of cases.entries()) await write(gate, `case-${index}`, status)
 
-    const { notes, warnings, refusals } = await plan(
-      cases.map(([gate], index) => {
-        const name = `case-${index}`
-        return { ...gate, name, objects: { ...gate.objects, ...(index % 2 ? { name } : { matchLabels: { name } }) } }
-      }),
+    const { notes, warnings, refusals } = withSentences(
+      await plan(
+        cases.map(([gate], index) => {
+          const name = `case-${index}`
+          return { ...gate, name, objects: { ...gate.objects, ...(index % 2 ? { name } : { matchLabels: { name } }) } }
+        }),
+      ),
     )
 
     const text = [...notes, ...warnings].join('\n')
@@ -177,14 +180,14 @@ describeRollout('gates on objects, with the permissions of the chart', { keepsWo
     const gates = [
       of('example.com/v1', 'widgets'),
       of('longhorn.io/v9', 'volumes'),
-      of('batch/v1', 'jobs'),
+      of('networking.k8s.io/v1', 'ingresses'),
       { ...POSTGRES, expect: `[status.phase]${'.map(a,a+a)'.repeat(25)} == []` },
     ]
 
     const end = await bed.roll({ pools, gates })
 
     expect(sayEnd(end)).toMatch(
-      /^SettingsRefused.*no resource widgets in.*no resource volumes in longhorn.io\/v9.*may not list jobs.batch.*needs more than/,
+      /^SettingsRefused.*no resource widgets in.*no resource volumes in longhorn.io\/v9.*may not list ingresses.*needs more than/,
     )
     expect([bed.acts(), await bed.record()]).toEqual([[], {}])
   })
@@ -196,7 +199,7 @@ describeRollout('gates on objects, with the permissions of the chart', { keepsWo
       write(LONGHORN, name, volume('attached', name === 'pvc-1500' ? 'degraded' : 'healthy')),
     )
 
-    const { warnings } = await plan([LONGHORN])
+    const { warnings } = withSentences(await plan([LONGHORN]))
 
     expect(warnings).toContainEqual(expect.stringMatching(/false for 1 of 501 .*: longhorn-system\/pvc-1500\./))
   })

@@ -68,7 +68,7 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
 
     const end = await bed.roll({ ...RESIZE, drain: { timeout: '10s', startFirst: 'auto' } })
 
-    const message = expect.stringMatching(/drain.startFirst could not move pod default\/shop.*has not created it/)
+    const message = expect.stringMatching(/pod default\/shop.* could not start first.*has not created it/)
     expect(end).toMatchObject({ kind: 'failed', type: 'DrainBlocked', message })
     expect(await read()).toEqual(before)
   })

@@ -38,7 +38,10 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     const since = (await api.ok('GET', `${NAMESPACE}/pods`)).metadata.resourceVersion
 
     expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toMatchObject([
-      { code: 'testPodRefused', reason: expect.stringMatching(/^no node will be tested, .*own-registry.*unknown reg/) },
+      {
+        code: 'testPodRefused',
+        reason: expect.stringMatching(/^noderoll cannot test the network .*own-registry.*unknown reg/),
+      },
     ])
     expect(await findingsOf(pool.spec(1, { verify: { testPod: { image: 'registry.example/busybox' } } }))).toEqual([])
     const events = await api.call('GET', `${NAMESPACE}/pods?watch=true&timeoutSeconds=1&resourceVersion=${since}`)
@@ -46,13 +49,17 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
   })
 
   it.each([
-    ['runs within a quota for resources', { 'requests.cpu': '1', 'limits.memory': '1Gi' }, { tested: 2 }],
     [
-      'stops nothing if a quota is used up',
-      { pods: '0' },
-      { gaps: [{ count: 2, why: expect.stringContaining('exceeded quota') }] },
+      'runs within a quota for resources',
+      { 'requests.cpu': '1', 'limits.memory': '1Gi' },
+      { result: { outcome: 'done', testPod: { tested: 2 } } },
     ],
-  ])('%s', async (_, hard, testPod) => {
+    [
+      'is refused if a quota is used up',
+      { pods: '0' },
+      { type: 'SettingsRefused', message: expect.stringContaining('exceeded quota') },
+    ],
+  ])('%s', async (_, hard, end) => {
     const { api } = bed.kube
     const pool = await startOldPool(bed, 'restart', 2)
     await allowTestPod(bed)
@@ -64,8 +71,8 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     await api.ok('PATCH', `${NAMESPACE}/resourcequotas/small/status`, { status: { hard, used } })
     await bed.startWorker()
 
-    expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toHaveLength('gaps' in testPod ? 1 : 0)
-    expect(await (await bed.start(pool.spec(1, WITH_TEST_POD))).result()).toMatchObject({ outcome: 'done', testPod })
+    expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toHaveLength('type' in end ? 1 : 0)
+    expect(await bed.endOf(await bed.start(pool.spec(1, WITH_TEST_POD)))).toMatchObject(end)
     expect(await testPodsOf(bed)).toEqual([])
   })
 })

@@ -64,7 +64,12 @@ describeRollout('a writer beside the only pod of a webhook', {}, (bed) => {
     await addWebhook()
     await bed.startWorker()
 
-    const end = await bed.roll({ ...REBOOT, nodes: ['w-1'], drain: { timeout: '30s' } })
+    const end = await bed.roll({
+      ...REBOOT,
+      nodes: ['w-1'],
+      drain: { timeout: '30s' },
+      acceptDataLoss: { workloads: mayPatch ? [] : ['default/db'] },
+    })
 
     expect(outcomeOf(end), sayEnd(end)).toBe('done')
   })

@@ -28,19 +28,21 @@ describeRollout('a writer whose stop the admission does not pass', {}, (bed) => 
     const isActive = async () => (await api.call('PATCH', path, { spec: { activeDeadlineSeconds: 1 } })).status >= 400
     await waitUntil(isActive, { for: 'the admission' })
     const { findings = [] } = await planOf(bed, bed.spec(SPEC))
-    return { most, warnings: findings.filter(({ level }) => level === 'warning') }
+    return { most, warnings: findings.filter(({ level }) => level === 'warning' || level === 'refusal') }
   }
 
-  it('is evicted after a refusal, which the plan has named', async () => {
+  it('is refused if a policy forbids its stop, and evicted once its data is given up', async () => {
     const validations = [{ expression: '!has(object.spec.activeDeadlineSeconds)', message: 'no deadlines' }]
     const { most, warnings } = await startWith({
       validatingadmissionpolicies: { spec: { matchConstraints: { resourceRules: RULES }, validations } },
       validatingadmissionpolicybindings: { spec: { policyName: 'guard', validationActions: ['Deny'] } },
     })
 
-    const end = await bed.roll(SPEC)
+    const end = await bed.roll({ ...SPEC, acceptDataLoss: { workloads: ['default/db'] } })
 
-    expect(warnings).toMatchObject([{ code: 'twoWriters', reason: expect.stringContaining('no deadlines') }])
+    expect(warnings).toMatchObject([
+      { level: 'refusal', code: 'twoWriters', reason: expect.stringContaining('no deadlines') },
+    ])
     expect([outcomeOf(end), most()], sayEnd(end)).toEqual(['done', 2])
   })
 

@@ -3,8 +3,9 @@ import { parse, stringify } from 'yaml'
 import { startReceiver } from '../support/endpoints/receiver.js'
 import { expectPrinted } from '../support/recipes/example.js'
 import { readPage } from '../support/recipes/page.js'
-import { addBarePod } from '../support/rollout/batch-pods.js'
+import { addBudget } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { place } from '../support/rollout/placed-pods.js'
 import { commandsFor } from '../support/rollout/run-commands.js'
 import { waitUntil } from '../support/wait.js'
 
@@ -14,12 +15,13 @@ const [accessFile = '', notify = '', shell = '', message] = blocks.map(({ text }
 describeRollout('the example for Slack', { judgesItself: true }, (bed) => {
   it.each(['run', 'a shared worker'])('sends one message about a failure, with %s', async (way) => {
     await bed.startCluster({ control: 0, workers: 2 })
-    await addBarePod(bed.kube.api, 'debug', 'w-1')
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+    await addBudget(bed.kube.api, 'db', 1)
     const slack = await startReceiver()
     onTestFinished(() => slack.close())
     const exports = shell.replace(/https:\S+/, slack.url).matchAll(/^export (\w+)=(.*)$/gm)
     const variables = Object.fromEntries([...exports].map(([, name, value]) => [name, value]))
-    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, ...parse(notify) })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain: { timeout: '3s' }, ...parse(notify) })
     const shared = {
       TEMPORAL_ADDRESS: bed.address,
       TEMPORAL_NAMESPACE: bed.namespace,

@@ -12,3 +12,8 @@ export async function play(story: Story): Promise<readonly End[]> {
   expect(ends.flatMap(({ wrongs }) => wrongs).filter(({ cause }) => cause === undefined)).toEqual([])
   return ends
 }
+
+/** For a rule that the test pod would come before. */
+export const NO_TEST_POD = { verify: { testPod: false } }
+/** For a rule about an eviction that `drain.startFirst` would avoid. */
+export const EVICTS_FIRST = { drain: { startFirst: [] } }

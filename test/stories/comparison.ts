@@ -1,5 +1,6 @@
 // Compares two versions story by story, because equal sums can hide a regression.
 
+import { todaysName } from '../../src/client/report/older-history.js'
 import type { End } from './story.js'
 import { headOf } from './tell.js'
 
@@ -50,8 +51,9 @@ export function isSlower(old: Outcome, now: Outcome): boolean {
   return now.seconds > old.seconds + NOISE_SECONDS
 }
 
-/** Returns the first line in which two timelines differ. */
-export function firstDifference(old: readonly string[], now: readonly string[]): string | undefined {
+/** Returns the first line in which two timelines differ, apart from the names of activities. */
+export function firstDifference(then: readonly string[], now: readonly string[]): string | undefined {
+  const old = then.map((line) => line.replace(/\b\w+(?=:| is retried)/, todaysName))
   const at = (old.length > now.length ? old : now).findIndex((_, index) => old[index] !== now[index])
   const say = (line = 'the end'): string => `"${line.trim().replaceAll(/\s+/g, ' ')}"`
   return at < 0 ? undefined : `${say(now[at])} instead of ${say(old[at])}`

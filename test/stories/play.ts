@@ -20,7 +20,7 @@ import { DownApps } from './judge/reported-down.js'
 import { TollKeeper, worseThanWaiting } from './judge/toll.js'
 import { Witness } from './judge/witness.js'
 import { firstSizesOf } from './sizes.js'
-import { specOf, TARGET, withFields } from './spec.js'
+import { orIncomplete, specOf, TARGET, typeOf, withFields } from './spec.js'
 import type { End, Played, Run, Story } from './story.js'
 import { AT_BAD_CHANGE } from './story.js'
 import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
@@ -291,10 +291,12 @@ class User implements Controls {
     const plan = () => execution.send('plan') as End['plan']
     this.execution = execution
     try {
-      const result = asPayload(await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec))))
+      const result = asPayload(
+        await CancellationScope.nonCancellable(() => orIncomplete(currentRollout(asPayload(spec)))),
+      )
       const progress = execution.send('progress') as End['progress']
       const remedies = result.applications?.remedies ?? []
-      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), progress, result, remedies }
+      return { type: typeOf(result), said: result.warnings.join('\n'), plan: plan(), progress, result, remedies }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)

@@ -1,5 +1,8 @@
 // The spec that the user of a story runs.
 
+import { ApplicationFailure } from '@temporalio/common'
+import type { RolloutResult } from '../../src/api/results.js'
+import { acceptDataLoss } from '../../src/spec/data-loss.js'
 import type { Spec, WrittenPool } from './init.js'
 import { KEPT_SIZE, NEW_SIZE } from './sizes.js'
 import type { Run, Story } from './story.js'
@@ -12,7 +15,7 @@ export function specOf(story: Story, run: Run, fromInit: Spec | undefined): obje
   const written = fromInit
     ? resized(fromInit, size)
     : { ...TARGET, rollout: true, pools: poolsOf(story, size), ...etcd }
-  return { ...written, ...story.spec, ...run.spec }
+  return { ...written, ...acceptanceOf(story), ...story.spec, ...run.spec }
 }
 
 /** Merges the fields of a remedy into a spec. The items of a list are additions. */
@@ -46,4 +49,24 @@ function poolsOf({ nodes = 3, control = 0, kept = 0, pools, atOnce = 1 }: Story,
     ...Object.fromEntries(listed ?? all),
     ...(kept > 0 && { kept: { type: 'worker', offering: KEPT_SIZE, select: { machines: names } } }),
   }
+}
+
+/** The user of a story knows which of its apps can do without their files. Up to 0.13.0, no spec could say so. */
+export function acceptanceOf({ apps = [], keepsData }: Pick<Story, 'apps' | 'keepsData'>): object {
+  const workloads = apps.flatMap(({ name, copies, hostPath }) => (copies || hostPath ? `default/${name}` : []))
+  return workloads.length > 0 && !keepsData && 'workloads' in acceptDataLoss.shape
+    ? { acceptDataLoss: { workloads } }
+    : {}
+}
+
+/** The judges take a job that has left something out like one that is done, and ask whether it says so. */
+export function orIncomplete(end: Promise<RolloutResult>): Promise<RolloutResult> {
+  return end.catch((error: unknown) => {
+    if (!(error instanceof ApplicationFailure) || error.type !== 'Incomplete') throw error
+    return error.details?.[0] as RolloutResult
+  })
+}
+
+export function typeOf({ outcome }: RolloutResult): string {
+  return outcome === 'incomplete' ? 'done' : outcome
 }

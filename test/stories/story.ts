@@ -6,6 +6,8 @@ import type { Remedy } from '../../src/core/findings/remedy.js'
 import type { Progress } from '../../src/core/model/progress.js'
 
 export interface Story {
+  /** If set, the user gives up no data. */
+  readonly keepsData?: true
   /** The worker nodes w-1, w-2 and so on. Default: 3. */
   readonly nodes?: number
   /** Their label `pool`. Default: worker. */
@@ -100,6 +102,9 @@ export interface App {
   readonly ignoresTaints?: true
   /** No two of its pods may share a node. */
   readonly apart?: true
+  /** A topology spread with `maxSkew: 1` and `DoNotSchedule`, and its `nodeTaintsPolicy: Honor`. */
+  readonly spread?: 'host' | 'zone'
+  readonly honorsTaints?: true | undefined
   /** The access mode of its claim. Only for a single replica. */
   readonly volume?: 'ReadWriteOnce' | 'ReadWriteMany' | undefined
   /** The zone of that volume. */
@@ -161,6 +166,7 @@ export interface BadChange {
    * - `no pulls`: it pulls no image. Only a test pod needs one.
    * - `no resolver`, `small packets`: it has lost its resolver, or its paths drop large packets. Only a test pod notices.
    * - `no image`: it cannot pull the image of `app`.
+   * - `no disks`: no volume attaches to it.
    * - `fails clients`: a pod of `app` is Ready there, but the apps that use it fail.
    */
   readonly symptom:
@@ -171,6 +177,7 @@ export interface BadChange {
     | 'no resolver'
     | 'small packets'
     | 'no image'
+    | 'no disks'
     | 'fails clients'
   /** Default: all apps but DaemonSets. */
   readonly app?: string | undefined

@@ -3,7 +3,7 @@
 // For another Kubernetes: change v1.37.3 and every v0.37.3, compare the replace block with that version's, `go mod tidy`.
 module noderoll.io/control-plane
 
-go 1.26.0
+go 1.27.0
 
 godebug default=go1.26
 

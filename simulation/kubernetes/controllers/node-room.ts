@@ -27,6 +27,10 @@ export class NodeRoom {
     return this.#use(nodeName).pods.length
   }
 
+  listOn(nodeName: string): readonly Pod[] {
+    return this.#use(nodeName).pods
+  }
+
   siblingsOn(nodeName: string, pod: Pod): number {
     return this.#use(nodeName).siblings.get(keeper(pod)) ?? 0
   }

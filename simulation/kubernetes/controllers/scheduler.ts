@@ -7,6 +7,7 @@ import type { Change, Store } from '../objects/store.js'
 import type { Controller } from './controller.js'
 import { isWanted, preferenceFor, untolerated } from './node-fit.js'
 import { NodeRoom } from './node-room.js'
+import { spreadFilter } from './spread-fit.js'
 import { reachesVolumes } from './volume-fit.js'
 
 /** The only key for `reconcile`, because each call of `reconcile` places all pending pods. */
@@ -14,6 +15,8 @@ const PENDING = 'pending'
 const NAME = 'default-scheduler'
 
 type Verdict = { readonly kind: 'fits'; readonly node: Node } | { readonly kind: 'not'; readonly why: string }
+
+const BREAKS_SPREAD: Verdict = { kind: 'not', why: "node(s) didn't match pod topology spread constraints" }
 
 /** Assigns each pending pod to a node that accepts it and has room. Prefers nodes with few pods. */
 export class Scheduler implements Controller {
@@ -44,7 +47,11 @@ export class Scheduler implements Controller {
   }
 
   #place(pod: Pod, room: NodeRoom): void {
-    const verdicts = room.nodes.map((node) => judge(pod, node, room, this.#store))
+    const keepsSpread = spreadFilter(pod, room)
+    const verdicts = room.nodes.map((node): Verdict => {
+      const verdict = judge(pod, node, room, this.#store)
+      return verdict.kind === 'not' || keepsSpread(node) ? verdict : BREAKS_SPREAD
+    })
     const fitting = verdicts.flatMap((verdict) => (verdict.kind === 'fits' ? [verdict.node] : []))
     const node = best(pod, fitting, room)
     if (node === undefined) {

@@ -7,6 +7,7 @@ export interface PodSpec {
   readonly nodeSelector?: Readonly<Record<string, string>>
   readonly affinity?: { readonly nodeAffinity?: NodeAffinity; readonly podAntiAffinity?: PodAntiAffinity }
   readonly tolerations?: readonly Toleration[]
+  readonly topologySpreadConstraints?: readonly SpreadConstraint[]
   readonly containers: readonly Container[]
   readonly initContainers?: readonly Container[]
   readonly terminationGracePeriodSeconds?: number
@@ -38,6 +39,17 @@ export interface Toleration {
   readonly value?: string
   readonly effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
   readonly tolerationSeconds?: number
+}
+
+export interface SpreadConstraint {
+  readonly maxSkew: number
+  readonly topologyKey: string
+  readonly whenUnsatisfiable: 'DoNotSchedule' | 'ScheduleAnyway'
+  readonly labelSelector?: LabelSelector
+  readonly matchLabelKeys?: readonly string[]
+  readonly minDomains?: number
+  readonly nodeAffinityPolicy?: 'Honor' | 'Ignore'
+  readonly nodeTaintsPolicy?: 'Honor' | 'Ignore'
 }
 
 export interface NodeAffinity {

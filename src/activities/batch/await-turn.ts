@@ -33,7 +33,7 @@ export const awaitTurn = defineStep<'awaitTurn'>(
 
 async function look(job: TurnJob, step: Step, facts: ChangedFacts): Promise<Turn> {
   const { spec, waiting, ahead, disturbance } = job
-  const reader = new WorkloadReader(step)
+  const reader = new WorkloadReader(step, 'recent')
   const namesAhead = ahead.flatMap(({ node }) => node ?? [])
   const occupied = disturbance?.occupied.filter((name) => namesAhead.includes(name)) ?? namesAhead
   const workloads = disturbance && (await workloadCheck(step, spec, { ...disturbance, occupied }, ahead, reader, facts))

@@ -1,6 +1,7 @@
 import { type NodePods, withoutSharedBudgets } from '../../core/drain/disruption-budgets.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/model/batch.js'
+import { isMaintenance } from '../../core/model/node-drain.js'
 import type { BudgetRecord } from '../../core/model/pods.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
@@ -29,7 +30,8 @@ export function budgetCheck(
   const pods = new Map<string, NodePods>()
   return async (batch, mayWait) => {
     const drained = batch.nodes.filter(isDrained).map(batchNodeName)
-    const mayBlock = drained.length > 0 && drained.length + running.length > 1
+    // All nodes of a maintenance are cordoned already, so a wait for a budget costs nothing.
+    const mayBlock = !isMaintenance(step.spec?.job?.drain) && drained.length > 0 && drained.length + running.length > 1
     const budgets = mayBlock ? await budgetsOn(step, reader, drained) : []
     if (budgets.length === 0) return { batch, notes: [] }
     const unread = [...draining, ...drained].filter((node) => !pods.has(node))

@@ -10,8 +10,7 @@ import { type Decision, decideBatch } from './decide-batch.js'
 import { type ChoiceInput, readForChoice } from './read-for-choice.js'
 
 /**
- * Chooses the nodes of the next batch. Temporal records each choice in the workflow history, so a new noderoll version
- * can use other rules without breaking running rollouts.
+ * Chooses the nodes of the next batch. Temporal records each choice, so a replay does not depend on these rules.
  */
 export const chooseNodes = defineStep<'chooseNodes', 'needsLease'>(
   { does: 'choose the next nodes of', refusedAs: 'PreflightFailed' },

@@ -38,7 +38,7 @@ export async function readForChoice(
   const withoutPods: RolloutFacts = {
     ...(await rolloutFacts(step, spec, cluster)),
     holder,
-    ...(running && { running }),
+    running,
   }
   const pods = input.disturbance && (await connections.cluster.allPods('recent', attempt.signal))
   const rollout = pods ? await withPodOrder(step, spec, withoutPods, pods, cluster) : withoutPods
@@ -46,7 +46,7 @@ export async function readForChoice(
 }
 
 /** True for a machine of a group that should be done. Another worker may have changed it since this one listed it. */
-function seemsUnchanged(member: Member, running: ChoiceInput['running'] = []): boolean {
+function seemsUnchanged(member: Member, running: ChoiceInput['running']): boolean {
   const { reach, machine } = member
   if (reach !== 'touched' || machine.group === undefined || !isOutOfDate(member)) return false
   return !running.some(({ machineId }) => machineId === machine.id)

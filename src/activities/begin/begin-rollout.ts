@@ -12,7 +12,7 @@ const MOST_CONFLICTS = 3
 
 /** Sets the cluster state to `Updating` (CKS-07). Throws if the provider is changing the whole cluster (CKS-02). */
 export const beginRollout = defineStep<'beginRollout', 'needsLease'>(
-  { does: 'start the rollout of', refusedAs: 'SettingsRefused' },
+  { does: ({ rollout }) => `start the ${rollout} of`, refusedAs: 'SettingsRefused' },
   async (_, step) => {
     await step.mustHoldLease()
     const operation = await step.connections.machines.clusterOperation(step.attempt.signal, 'seconds')

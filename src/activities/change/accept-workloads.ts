@@ -16,7 +16,7 @@ export async function acceptWorkloads(
   const stored = baselineOf(record, failed)
   const noted = new Set(failed.flatMap(({ workloads }) => workloads.map(({ id }) => id)))
   if (stored === null && noted.size === 0) return { harmed: [], baseline: null }
-  // The change of an older version knows only its disturbed workloads. The next rollout takes its baseline.
+  // A change without a baseline knows only its disturbed workloads. The next rollout takes its baseline.
   const before = stored ?? withFirstLook(emptyBaseline(new Date().toISOString(), 0), [], failed)
   const { judged, nodes } = await judgeAll(step, before, {})
   const harmed = judged.filter((one) => (one.gaps.length > 0 || isShaky(one)) && (stored !== null || noted.has(one.id)))

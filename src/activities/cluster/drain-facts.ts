@@ -1,10 +1,11 @@
 import { isOwn } from '../../core/change/events.js'
 import { membersInRoles, rolesIn } from '../../core/cluster/drain-roles.js'
+import { receiversOf } from '../../core/drain/receivers.js'
 import { drain as goal } from '../../core/goals/drain.js'
 import { isEmptied } from '../../core/model/drain-mark.js'
 import { keyOf } from '../../core/model/machine-key.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { DRAIN_POOL } from '../../core/model/node-drain.js'
+import { DRAIN_POOL, hasNoMachines } from '../../core/model/node-drain.js'
 import { NO_SETTINGS } from '../../core/model/pool.js'
 import type { EffectivePool } from '../../core/pools/settings.js'
 import type { Step } from '../run/define-step.js'
@@ -59,4 +60,18 @@ export async function readDrainFacts(step: Step, readNodes: ReadNodes): Promise<
     hiddenChanges: [],
   }
   return { ...facts, ...goal.assess(facts, spec) }
+}
+
+/** Each node that has got a moved pod counts as changed. So the watch, the blame and the move back serve each drain. */
+export async function withReceivers(step: Step, facts: ClusterFacts): Promise<ClusterFacts> {
+  const { changes, nodes, members } = facts
+  if (!hasNoMachines(step.target) || changes.every(({ workloads }) => workloads.length === 0)) return facts
+  const pods = await step.connections.cluster.allPods('recent', step.attempt.signal)
+  const targets = receiversOf(changes, nodes, members, pods, Date.now())
+  const more = {
+    ...facts,
+    members: [...members, ...membersInRoles({ sources: [], targets })],
+    outsiders: facts.outsiders.filter((node) => !targets.includes(node)),
+  }
+  return { ...more, ...goal.assess(more, step.spec ?? {}) }
 }

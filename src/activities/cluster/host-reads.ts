@@ -1,6 +1,7 @@
 import type { NextBatch } from '../../core/choice/next-batch.js'
 import { goalOf } from '../../core/goals/table.js'
 import { type HostScope, keptReads } from '../../core/hosts/kept-reads.js'
+import { groupBy } from '../../core/model/group-by.js'
 import { parseHolder } from '../../core/model/holder.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { ClusterNodes } from '../../core/model/member.js'
@@ -50,10 +51,10 @@ async function anyDiffers(
   { members }: ClusterNodes,
   isAsked: (machine: Machine) => boolean,
 ): Promise<boolean> {
-  const hosts = new Map<string, Machine[]>()
-  for (const { machine, whySkipped } of members)
-    if (machine.host && !whySkipped && isAsked(machine))
-      hosts.set(machine.name, [...(hosts.get(machine.name) ?? []), machine])
+  const asked = members.flatMap(({ machine, whySkipped }) =>
+    machine.host && !whySkipped && isAsked(machine) ? machine : [],
+  )
+  const hosts = groupBy(asked, ({ name }) => name)
   const found = await inParallel([...hosts.values()], HOSTS_AT_ONCE, async (roles) => {
     // The roles of a host take turns, because sshd can limit the sessions of a connection.
     for (const listed of roles) {

@@ -1,7 +1,9 @@
 import { rolesOf } from '../../core/cluster/drain-roles.js'
-import type { MoveFacts } from '../../core/forecast/move-doubts.js'
+import type { MoveFacts } from '../../core/forecast/old-nodes.js'
+import type { NodeDrain } from '../../core/model/node-drain.js'
 import type { WorkloadPolicy } from '../../core/model/spec.js'
-import { PortError } from '../../ports/errors.js'
+import { unlessForbidden } from '../../ports/errors.js'
+import type { ClusterPods } from '../../ports/workloads.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
 
@@ -9,15 +11,13 @@ import type { ClusterFacts } from './facts.js'
 export async function readMove(
   { connections: { cluster }, attempt: { signal } }: Step,
   { nodes, members }: ClusterFacts,
+  drain: NodeDrain,
   workloads: WorkloadPolicy,
-): Promise<MoveFacts> {
+): Promise<MoveFacts & { readonly pods: ClusterPods }> {
   const [pods, templates, volumes] = await Promise.all([
     cluster.allPods('recent', signal),
     cluster.podTemplates(signal),
-    cluster.volumes(signal).catch((error: unknown) => {
-      if (!(error instanceof PortError) || !error.notAllowed) throw error
-      return null
-    }),
+    unlessForbidden(cluster.volumes(signal), () => null),
   ])
-  return { ...rolesOf(members), nodes, pods, workloads, templates, volumes }
+  return { ...rolesOf(members), drain, nodes, pods, workloads, templates, volumes }
 }

@@ -2,7 +2,7 @@ import { withListedDevices, withVolumes } from '../../core/drain/ties.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
 import { type Finding, warning } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/model/pods.js'
-import { PortError } from '../../ports/errors.js'
+import { unlessForbidden } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 
 const UNCHECKED: Finding = warning(
@@ -28,8 +28,7 @@ export function volumeReader({ connections, attempt }: Step): VolumeReader {
       const hasDevices = given.some(({ extendedResources }) => extendedResources !== undefined)
       const pods = hasDevices ? withListedDevices(given, await connections.cluster.recentNodes(attempt.signal)) : given
       if (pods.every(({ claims }) => claims.length === 0)) return pods
-      volumes ??= await connections.cluster.volumes(attempt.signal).catch((error: unknown) => {
-        if (!(error instanceof PortError) || !error.notAllowed) throw error
+      volumes ??= await unlessForbidden(connections.cluster.volumes(attempt.signal), () => {
         unchecked.push(UNCHECKED)
         return []
       })

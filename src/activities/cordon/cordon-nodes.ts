@@ -60,7 +60,7 @@ async function look(step: Step, job: BatchNode, reading: Promise<Running>) {
 /** Checks the limits of the pool again right before the cordon. Returns the nodes that must wait, or null if none. */
 async function countAgain(
   step: Step,
-  { batch, token, spec, position, running = [] }: CordonInput,
+  { batch, token, spec, position, running }: CordonInput,
   looks: readonly Look[],
 ): Promise<TooMany | null> {
   const leaving = batch.nodes.filter(takesDown)

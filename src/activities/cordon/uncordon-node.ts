@@ -11,7 +11,7 @@ export const uncordonNode = defineStep<'uncordonNode'>(
   uncordon,
 )
 
-export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned> {
+async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned> {
   const { name, bootId, labels } = job.verified
   const changed = await changeNode(step, name, (now) =>
     unlessRefused(returnToService(now, job, bootId, job.startupTaints, labels)),

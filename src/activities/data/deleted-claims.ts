@@ -4,7 +4,7 @@ import { claimVerdict, lostClaims, usesClaims } from '../../core/forecast/delete
 import type { PodRecord } from '../../core/model/pods.js'
 import type { AcceptedLoss } from '../../core/model/spec.js'
 import { belongsToNode } from '../../core/workloads/room.js'
-import { PortError } from '../../ports/errors.js'
+import { PortError, unlessForbidden } from '../../ports/errors.js'
 import type { Reading } from '../run/reading.js'
 
 export const CLAIMS_UNCHECKED: Finding = warning(
@@ -21,12 +21,7 @@ export async function readDeletedClaims(
 ): Promise<DeletedClaim[] | null> {
   const claims = pods.filter(usesClaims).flatMap(({ namespace, claims }) => claims.map((name) => ({ namespace, name })))
   if (claims.length === 0) return []
-  try {
-    return await connections.cluster.deletedClaims(claims, attempt.signal)
-  } catch (error) {
-    if (error instanceof PortError && error.notAllowed && error.status === 403) return null
-    throw error
-  }
+  return unlessForbidden(connections.cluster.deletedClaims(claims, attempt.signal), () => null)
 }
 
 /** The last check before an eviction, because a claim can be deleted at any time. Returns the warnings. */

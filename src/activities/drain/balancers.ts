@@ -5,6 +5,7 @@ import { sayFinding } from '../../core/findings/finding.js'
 import { ROUTES_UNCHECKED } from '../../core/forecast/load-balancers.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import { sayNames } from '../../core/text/lists.js'
+import { PortError } from '../../ports/errors.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
 import type { DrainContext } from './drain-context.js'
 import type { NodePods } from './node-pods.js'
@@ -12,7 +13,7 @@ import { RouteReader } from './route-reader.js'
 
 /** If a pod still runs this long after its settle time, something else keeps it running. */
 const EVICTION_MS = 3_000
-const AWAITS_DISCOVERY = 'is kept running until load balancers have found the new pod'
+const AWAITS_DISCOVERY = 'kept running until load balancers have found the new pod'
 
 /** Takes the node of one drain out of its external load balancers. The times count from the start of the drain. */
 export class Balancers {
@@ -20,6 +21,8 @@ export class Balancers {
   readonly #pods: NodePods
   readonly #reader: RouteReader
   readonly #settleMs: number
+  /** Why a policy refuses the label, as AKS's safeguard against edits of nodes does. */
+  #refusal: string | undefined
   /** By UID, when the settle time of a pod ended. */
   readonly #settledAtMs = new Map<string, number>()
   readonly #unsettled = new Set<string>()
@@ -37,6 +40,10 @@ export class Balancers {
   }
 
   get warnings(): string[] {
+    if (this.#refusal)
+      return [
+        `external load balancers kept using ${this.#context.node.current.name} during its drain: ${this.#refusal}`,
+      ]
     if (this.#unsettled.size > 0)
       return [
         `noderoll evicted ${sayNames([...this.#unsettled])} without drain.loadBalancerSettle, because another Service was reachable only through ${this.#context.node.current.name}. Give that Service a pod on a second node`,
@@ -85,7 +92,7 @@ export class Balancers {
     const held = new Map(afterDiscovery.filter(this.#mayWait).map(({ uid }) => [uid, AWAITS_DISCOVERY]))
     const [why] = this.#whyNotSettled()
     for (const { uid } of afterSettle.filter(this.#mayWait)) {
-      if (why !== undefined) held.set(uid, `is kept running, because ${why}`)
+      if (why !== undefined) held.set(uid, `kept running, because ${why}`)
       else if (!this.#settledAtMs.has(uid)) this.#settledAtMs.set(uid, this.#nowMs)
     }
     return held
@@ -94,7 +101,7 @@ export class Balancers {
   /** Call this when only the stop is left. Returns the reasons to wait. */
   async leave(): Promise<string[]> {
     const needed = this.#isDonor ? [] : this.#routes.filter(({ others }) => others === 'new')
-    if (needed.length > 0) return needed.map(({ pod }) => `pod ${podName(pod)} ${AWAITS_DISCOVERY}`)
+    if (needed.length > 0) return needed.map(({ pod }) => `pod ${podName(pod)} is ${AWAITS_DISCOVERY}`)
     if (!(await this.#isUnused())) await this.#setExcluded(true)
     return this.#whyNotSettled()
   }
@@ -126,10 +133,15 @@ export class Balancers {
   }
 
   async #setExcluded(exclude: boolean): Promise<void> {
-    if (this.#isDonor) return
+    if (this.#isDonor || this.#refusal) return
     const { node, step } = this.#context
     const wasExcluded = isExcluded(node.current) && this.#excludedAtMs !== null
-    await node.setExcluded(exclude)
+    await node.setExcluded(exclude).catch((error: unknown) => {
+      if (!exclude || !(error instanceof PortError) || error.kind !== 'refused' || error.notAllowed) throw error
+      // With this setting, the user has asked for the label.
+      if (this.#settleMs > 0) throw error
+      this.#refusal = error.message
+    })
     if (!isExcluded(node.current)) this.#excludedAtMs = null
     else if (!wasExcluded) {
       this.#excludedAtMs = this.#nowMs

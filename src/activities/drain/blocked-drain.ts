@@ -2,6 +2,7 @@ import { failure } from '../../api/failures.js'
 import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.js'
 import { forSingletons } from '../../core/drain/singletons.js'
 import { safestFirst, sayRemedies } from '../../core/findings/remedy.js'
+import { hasNoMachines } from '../../core/model/node-drain.js'
 import { podName } from '../../core/model/pods.js'
 import type { Step } from '../run/define-step.js'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
@@ -22,11 +23,12 @@ interface BlockedDrain extends StoppedDrain {
 /** Returns the failure of a drain that did not end in time, with its remedies. */
 export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<Error> {
   const { limitSeconds, unavoidable, why, standings, forced } = drain
-  const limit = `${Math.round(limitSeconds)} s (${unavoidable ?? 'drain.timeout or batchTimeout'})`
+  const isOnlyDrain = hasNoMachines(step.target)
+  const limit = `${Math.round(limitSeconds)} s (${unavoidable ?? (isOnlyDrain ? 'drain.timeout' : 'drain.timeout or batchTimeout')})`
   const budgets = standings.flatMap(({ standing }) => ('budget' in standing && standing.budget) || [])
   // This read only improves the message, so its failure must not hide the blocked drain.
   const waiting = await budgetsWaitFor(step, budgets).catch(() => [])
-  const { reasons, remedies } = drainAdvice(drain, waiting)
+  const { reasons, remedies } = drainAdvice({ ...drain, isOnlyDrain }, waiting)
   const message = `after ${limit}, ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
   // Only a rollout prints the remedies of its steps.
   if (unavoidable) return failure('DrainBlocked', [message, sayRemedies(remedies)].filter(Boolean).join('. '))
@@ -42,5 +44,5 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
 /** A move would have passed the budget, so its obstacle is a cause of the failure. */
 function sayFirstObstacle({ standings, obstacles }: BlockedDrain): string[] {
   const held = standings.find(({ pod, standing }) => standing.kind === 'held' && obstacles.has(pod.uid))?.pod
-  return held ? [`drain.startFirst could not move pod ${podName(held)} (${obstacles.get(held.uid)})`] : []
+  return held ? [`the successor of pod ${podName(held)} could not start first (${obstacles.get(held.uid)})`] : []
 }

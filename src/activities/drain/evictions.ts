@@ -1,9 +1,13 @@
 import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { Standing } from '../../core/drain/standing.js'
+import { hasNoMachines } from '../../core/model/node-drain.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import type { DrainPolicy } from '../../core/model/spec.js'
+import { workloadOf } from '../../core/workloads/workload.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
+import type { StartingPods } from './starting-pods.js'
+import { isOfWebhook } from './successors.js'
 import type { RemovalAnswer } from './writers.js'
 
 /** Pause before the first retry of a refused eviction. The pause doubles with each retry, up to `LONGEST_RETRY_MS`. */
@@ -28,10 +32,11 @@ export type Evictions = ReturnType<typeof evictions>
  * after every eviction request, even if it failed.
  */
 export function evictions(
-  { connections: { cluster }, attempt }: Step,
+  { connections: { cluster }, attempt, target }: Step,
   policy: DrainPolicy,
   send: (pod: PodRecord) => Promise<RemovalAnswer>,
   onAnswer: () => void,
+  starting?: StartingPods,
 ) {
   const answers = new Map<string, Answered>()
   const running = new Map<string, Promise<void>>()
@@ -44,6 +49,18 @@ export function evictions(
   let width = policy.parallelEvictions
   let slowedAtMs = Number.NEGATIVE_INFINITY
   let pausedUntilMs = 0
+  let isBound = false
+  // A budget allows the next eviction a moment after a pod of its workload has become Ready.
+  const watch = cluster.watchAllPods((id) => {
+    // Beside the restart of a machine, those seconds do not count.
+    if (!hasNoMachines(target)) return
+    const held = wanted.filter((pod) => answers.get(pod.uid)?.standing.kind === 'held' && workloadOf(pod) === id)
+    for (const pod of held) {
+      const last = answers.get(pod.uid)
+      if (last && last.pauseMs > FIRST_RETRY_MS) note(pod, last.standing, FIRST_RETRY_MS, FIRST_RETRY_MS)
+    }
+    if (held.length > 0) pump()
+  })
   return {
     /**
      * Evicts the pods in the given order. Sends no new requests after `untilMs`. Throws if an earlier request failed
@@ -65,10 +82,13 @@ export function evictions(
       if (last !== undefined) answers.set(uid, { ...last, againAtMs: 0 })
       return true
     },
+    /** True if due pods wait only because too many others are starting. */
+    isBound: (): boolean => isBound,
     standingOf: ({ uid }: Pick<PodRecord, 'uid'>): Standing => answers.get(uid)?.standing ?? { kind: 'due' },
     /** Starts no more evictions, and waits until the running requests have ended. Returns the number of evicted pods. */
     end: async (): Promise<number> => {
       wanted = []
+      watch.close()
       clearTimeout(timer)
       await Promise.all(running.values())
       return accepted
@@ -83,7 +103,9 @@ export function evictions(
     const idle = wanted.filter(({ uid }) => !running.has(uid))
     const due = idle.filter((pod) => dueAtMs(pod) <= now)
     const room = now < pausedUntilMs ? 0 : Math.max(0, Math.floor(width) - running.size)
-    for (const pod of due.slice(0, room)) running.set(pod.uid, evict(pod))
+    const slots = starting?.room ?? room
+    isBound = slots < Math.min(room, due.length)
+    for (const pod of due.slice(0, Math.min(room, slots))) running.set(pod.uid, evict(pod))
     const next = Math.min(...idle.map(dueAtMs).filter((at) => at > now))
     const again = due.length > room ? Math.max(pausedUntilMs, now) : next
     // A timer is necessary only to continue after a pause or to retry an eviction. When a running request ends, `evict`
@@ -92,7 +114,7 @@ export function evictions(
   }
 
   async function evict(pod: PodRecord): Promise<void> {
-    const sentAtMs = performance.now()
+    const [sentAtMs, giveBack] = [performance.now(), starting?.take()]
     try {
       attempt.mayStillAct()
       await heard(pod, await send(pod), sentAtMs)
@@ -100,6 +122,7 @@ export function evictions(
       failed(pod, error, sentAtMs)
     } finally {
       running.delete(pod.uid)
+      if (answers.get(pod.uid)?.standing.kind !== 'asked') giveBack?.()
     }
     pump()
     onAnswer()
@@ -133,7 +156,7 @@ export function evictions(
   async function nameBudgets(pod: PodRecord): Promise<string> {
     const budgets = await cluster.budgets(pod.namespace, attempt.signal)
     const over = budgets.filter((budget) => selectsPod(budget, pod))
-    return `is protected by more than one budget (${over.map(podName).join(', ')}), which blocks every eviction`
+    return `protected by more than one budget (${over.map(podName).join(', ')}), which blocks every eviction`
   }
 
   /** Retries the eviction after a temporary error. Ends the drain after an error that affects all pods. */
@@ -144,7 +167,7 @@ export function evictions(
     }
     const { kind, message: why, retryAfterSeconds } = error
     if (kind === 'throttled') slowDown(retryAfterSeconds ?? 1, sentAtMs)
-    if (isTemporary(error)) retry(pod, { kind: 'later', why })
+    if (isTemporary(error)) retry(pod, { kind: 'later', why, ...(isOfWebhook(error) && { isWebhookDown: true }) })
     else note(pod, { kind: 'failed', why }, Number.POSITIVE_INFINITY)
   }
 

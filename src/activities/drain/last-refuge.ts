@@ -1,6 +1,7 @@
 import { isInSkip } from '../../core/drain/filters.js'
 import { workingAtBaseline } from '../../core/drain/last-pod.js'
 import { union } from '../../core/model/change.js'
+import { isMaintenance } from '../../core/model/node-drain.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { isAlive } from '../../core/rescue/failing-pods.js'
@@ -27,7 +28,8 @@ export async function readLastRefuge(
   if (proof === undefined) return []
 
   const former = byWorkload(evicted)
-  const troubled = pods.tallies().flatMap(({ id, isTroubled }) => (isTroubled ? id : []))
+  const tallies = isMaintenance(change.drain) ? [] : pods.tallies()
+  const troubled = tallies.flatMap(({ id, isTroubled }) => (isTroubled ? id : []))
   const down = union([...former.keys()], troubled).flatMap((id) => {
     const alive = pods.of(id).filter((pod) => isAlive(pod) && !evicted.some(({ uid }) => uid === pod.uid))
     const isAtRisk = (pod: PodRecord): boolean =>

@@ -16,7 +16,7 @@ const READ_AGAIN_MS = 2_000
 /** An ingress can have a pod on each node, and one other Ready pod is enough. */
 const MOST_PODS = 100
 
-/** Returns null without the permission, which the roles of older versions lack. */
+/** Returns null without the permission. */
 export async function readExternalServices(
   { connections, attempt }: Step,
   namespace: string | null,
@@ -64,7 +64,8 @@ export class RouteReader {
       await this.#refresh()
       if (!service.isLocal && this.#otherNodes.size > 0) continue
       // A pod is often due because its successor has just become Ready.
-      if (this.#others.get(service) === 'none' && served.some((pod) => due.includes(pod))) this.#others.delete(service)
+      if (this.#others.get(service) === 'none' && served.some((pod) => due.some(({ uid }) => uid === pod.uid)))
+        this.#others.delete(service)
       const others = this.#others.get(service) ?? (await this.#readOthers(service))
       this.#others.set(service, others)
       routes.push(...served.map((pod) => ({ pod, others })))

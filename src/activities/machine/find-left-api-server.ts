@@ -7,7 +7,7 @@ import { eventsOf, type RunEvents, terminatedByReset } from '../run/reset-runs.j
 import { pause } from '../run/wait.js'
 
 /** While the only control node is off, nobody can read its marks. Only the history of the terminated run names it. */
-export function findLeftApiServer(_: object, limit?: WorkLimit): Promise<ChangeJob | null> {
+export function findLeftApiServer(_: object, limit: WorkLimit): Promise<ChangeJob | null> {
   const { client } = Context.current()
   return attempting('the reset', (attempt) => client.withAbortSignal(attempt.signal, () => find(attempt)), limit)
 }

@@ -20,7 +20,7 @@ export const resizeMachine = defineStep<'resizeMachine'>(
   (job, step) => changeMachine(step, job, job.offering),
 )
 
-export function changedEvent({ why }: BatchNode): NodeEvent {
+function changedEvent({ why }: BatchNode): NodeEvent {
   return normal('NoderollChanged', `The machine has its new settings and is starting (reason for the rollout: ${why})`)
 }
 
@@ -28,7 +28,7 @@ export function changedEvent({ why }: BatchNode): NodeEvent {
  * Changes a stopped machine to its new settings. If it belongs to a group, such as an Azure scale set, applies the model
  * of the group instead (VMSS-04). Does not use Kubernetes, because the API server may be down.
  */
-export async function changeMachine(step: Step, job: NodeJob, offering: string | null): Promise<void> {
+async function changeMachine(step: Step, job: NodeJob, offering: string | null): Promise<void> {
   const { group, wants } = job.node
   if (group !== undefined) {
     await advanceModel(step, job.node, offering)

@@ -6,7 +6,7 @@ import { defineStep, type Step } from '../run/define-step.js'
 import { type NodeEvent, normal, warning } from '../run/node-events.js'
 import { ensureMachine, type MachineAct } from './machine-act.js'
 
-export const START = 'start'
+const START = 'start'
 
 /** Starts a stopped machine. Works while the API server is down. */
 export const startMachine = defineStep<'startMachine'>(
@@ -42,7 +42,7 @@ export function ensureStarted(
 }
 
 /** Waits until the machine has changed. If the provider has no capacity for the change, returns the reason. */
-export async function unlessNoCapacity(change: Promise<unknown>): Promise<Started> {
+async function unlessNoCapacity(change: Promise<unknown>): Promise<Started> {
   try {
     await change
     return { kind: 'running' }

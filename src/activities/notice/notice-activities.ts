@@ -1,5 +1,6 @@
 import type { NoticeActivities } from '../../api/notices.js'
 import type { World } from '../../ports/connections.js'
+import type { WithLimit } from '../run/define-step.js'
 import { approveNotice } from './approve-notice.js'
 import { awaitNoticeEnd } from './await-notice-end.js'
 import { cordonAnnouncedNode } from './cordon-announced-node.js'
@@ -9,7 +10,7 @@ import { uncordonAnnouncedNode } from './uncordon-announced-node.js'
 import { verifyAnnouncedNode } from './verify-announced-node.js'
 
 /** These steps need no activity slot: the drains of a rollout must not use up the time of a notice. */
-export function noticeActivities(world: World): NoticeActivities {
+export function noticeActivities(world: World): WithLimit<NoticeActivities> {
   return {
     reportNotice: reportNotice(world),
     cordonAnnouncedNode: cordonAnnouncedNode(world),

@@ -7,6 +7,7 @@ import type { Finding } from '../../core/findings/finding.js'
 import { blockingBudgets } from '../../core/forecast/blocking-budgets.js'
 import { slowBudgets } from '../../core/forecast/slow-budgets.js'
 import { waitingPods } from '../../core/forecast/trial.js'
+import { isMaintenance } from '../../core/model/node-drain.js'
 import type { BudgetRecord, PodRecord } from '../../core/model/pods.js'
 import { isErased } from '../../core/strategies/rules.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
@@ -29,7 +30,9 @@ export async function budgetsInPlan({
   const budgets = names.length === 0 ? [] : await readBudgets()
   if (budgets.length === 0) return []
   const pods = names.map((node) => ({ node, pods: all.on(node) }))
-  const together = groups.filter(({ atOnce }) => atOnce > 1).map((group) => new Set(drainedNodes([group])))
+  const together = groups
+    .filter(({ atOnce }) => atOnce > 1 && !isMaintenance(spec.job?.drain))
+    .map((group) => new Set(drainedNodes([group])))
   const drained = names.flatMap((name) => all.on(name))
   const effective = await asInRepair(budgets, drained, { step, spec, facts })
   return await asSlice(step.attempt, () => [

@@ -1,18 +1,22 @@
+import type { PoolCapacity } from '../../core/capacity/pool-capacity.js'
 import type { Plan } from '../../core/choice/plan.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import type { Finding } from '../../core/findings/finding.js'
+import type { DrainTrial } from '../../core/forecast/trial.js'
 import type { SettingsVerdict } from '../../core/goals/check-settings.js'
 import type { Change } from '../../core/model/change.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import type { SteeringPolicy } from '../../core/model/steering-policy.js'
 import type { SteeringState } from '../../core/model/steering-state.js'
 import type { PoolWork } from '../../core/steering/estimate.js'
 import type { Schedule } from '../../core/steering/schedule.js'
+import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import type { LeaseRecord, Versioned } from '../../ports/records.js'
 import type { ReadBudgets } from '../batch/budgets.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
-import type { Impact } from './read-impact.js'
+import type { PlanPods } from '../workloads/plan-pods.js'
 
 /** What every check gets. */
 export interface CheckInput {
@@ -49,4 +53,22 @@ export interface SteeringInput extends CheckInput {
   readonly works: readonly PoolWork[]
   readonly schedule: Schedule
   readonly nowMs: number
+}
+
+export interface Impact extends Pick<PlanPods, 'refused'> {
+  readonly findings: readonly Finding[]
+  /** Why these drains must not begin. */
+  readonly harms: readonly Finding[]
+  readonly capacity?: readonly PoolCapacity[]
+  readonly stopsWriters?: true
+  /** The checks that only this plan has left out. */
+  readonly unchecked: readonly Finding[]
+  /** The pods on the nodes that the plan changes. */
+  readonly disturbed: readonly PodRecord[]
+  /** The UIDs of the pods that `drain.startFirst: auto` will move. */
+  readonly moved: ReadonlySet<string>
+  /** The pods that are not Ready, except those whose node the rollout first returns to service, or may provide. */
+  readonly unready: readonly PodRecord[]
+  readonly pods: PodLookup
+  readonly trial: DrainTrial
 }

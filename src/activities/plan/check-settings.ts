@@ -1,5 +1,7 @@
 import { failure } from '../../api/failures.js'
+import { withStoredLosses } from '../../core/change/planned.js'
 import { isRefusal, sayFinding } from '../../core/findings/finding.js'
+import { mustRepairFirst } from '../../core/forecast/endless-harm.js'
 import { isSameRollout } from '../../core/model/holder.js'
 import { hasNoMachines } from '../../core/model/node-drain.js'
 import { readFacts } from '../cluster/facts.js'
@@ -10,6 +12,7 @@ import { notThisCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { mustNotBeBusy } from '../lease/take-lease.js'
 import { defineStep } from '../run/define-step.js'
 import { checkAccess } from './check-access.js'
+import { mustDoNoHarm } from './check-harm.js'
 import { runChecks } from './checks.js'
 import { mustHaveRightsOfDrain } from './drain-in-plan.js'
 
@@ -28,10 +31,15 @@ export const checkSettings = defineStep<'checkSettings'>(
     const found = await readFacts(step, spec.pools, 'now', 'now', hasLease ? scopeOfAllWork(spec) : 'all')
     refuseIfAny(notThisCluster(spec.target, found))
     const facts = await untilJoined(step, spec, found)
-    refuseIfAny(await runChecks({ start: { step, spec, facts, verdict: await settingsVerdict(step, facts, spec) } }))
-    // With the Lease, this rollout has already passed the next check.
-    if (hasLease || hasNoMachines(spec.target)) return
-    const refusals = (await checkAccess({ step, spec, facts, lease }, 'required')).filter(isRefusal).map(sayFinding)
+    const verdict = await settingsVerdict(step, facts, spec)
+    refuseIfAny(await runChecks({ start: { step, spec, facts, verdict } }))
+    // With the Lease, this rollout has already passed the next checks.
+    if (hasLease) return {}
+    const access = hasNoMachines(spec.target) ? [] : await checkAccess({ step, spec, facts, lease }, 'required')
+    const refusals = access.filter(isRefusal).map(sayFinding)
     if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
+    if (mustRepairFirst(facts) && !hasNoMachines(spec.target)) return { checksHarmLater: true }
+    if (spec.rollout) await mustDoNoHarm({ step, spec: withStoredLosses(spec, facts), facts, verdict })
+    return {}
   },
 )

@@ -3,6 +3,7 @@ import { replicaSetOf } from '../../core/drain/detached.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { ownerOf } from '../../core/drain/returning.js'
 import { sayEvictedFirst, whySecondWriter } from '../../core/drain/start-first.js'
+import { effect } from '../../core/findings/effects.js'
 import { type Finding, refusal, warning } from '../../core/findings/finding.js'
 import { withSummary } from '../../core/findings/summaries.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -11,7 +12,7 @@ import type { RolloutSpec } from '../../core/model/spec.js'
 import { sayNames } from '../../core/text/lists.js'
 import { isServing } from '../../core/workloads/pod-health.js'
 import { isFinished } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
+import { isForbidden } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { BIND_THE_ROLE, deploymentOf, isOfWebhook, whyEvictedFirst } from '../drain/successors.js'
 import type { Step } from '../run/define-step.js'
@@ -67,7 +68,8 @@ export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanIn
     const risk = whySecondWriter(pod, deployment?.replicas ?? 1)
     if (risk === null) return null
     return withSummary(
-      warning(
+      effect(
+        'warning',
         'sharedVolume',
         podName(pod),
         `drain.startFirst selects pod ${podName(pod)}, so ${risk}`,
@@ -97,7 +99,7 @@ function podsBySelector(
 
 /** Returns the finding for a missing permission. Throws all other errors. */
 function forbidden(asLevel: typeof refusal, error: unknown): Finding {
-  if (!(error instanceof PortError && error.notAllowed)) throw error
+  if (!isForbidden(error)) throw error
   return asLevel('missingPermission', 'drain.startFirst', error.message, BIND_THE_ROLE)
 }
 

@@ -4,35 +4,30 @@ import { failure } from '../../api/failures.js'
 import { rolesOf } from '../../core/cluster/drain-roles.js'
 import { heldByDeadNode, outOfService } from '../../core/drain/dead-node.js'
 import { podVerdict } from '../../core/drain/filters.js'
-import { unknownJobs } from '../../core/drain/unknown-jobs.js'
 import {
   expectedFailure,
   type Finding,
   failingAt,
-  refusal,
   sayFinding,
   warning,
   withRemedies,
 } from '../../core/findings/finding.js'
 import { forcedPods } from '../../core/forecast/forced-pods.js'
-import { withHiddenRules } from '../../core/forecast/hidden-rules.js'
-import { refusedPods } from '../../core/forecast/impact.js'
-import { deschedulerFindings, doubtsInPlan } from '../../core/forecast/move-doubts.js'
-import { homelessFindings, nodesDuring } from '../../core/forecast/other-places.js'
+import { nodesDuring } from '../../core/forecast/future-nodes.js'
+import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.js'
 import { hasNoMachines, isMove } from '../../core/model/node-drain.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { sayNames } from '../../core/text/lists.js'
+import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import { belongsToNode } from '../../core/workloads/room.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { drainRightsRefusals } from '../../ports/drain-rights.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import { readMove } from '../cluster/read-move.js'
-import { volumeReader } from '../cluster/read-volumes.js'
 import type { Step } from '../run/define-step.js'
-import type { PlanInput, StartInput } from './check-input.js'
-import { existingDaemonSets } from './daemon-sets.js'
-import type { PlanPods } from './plan-pods.js'
+import type { PlanPods } from '../workloads/plan-pods.js'
+import type { PlanInput } from './check-input.js'
 
 /** Throws `NotAllowed`, and names all missing rights. */
 export async function mustHaveRightsOfDrain({ target, connections, attempt }: Step): Promise<void> {
@@ -52,32 +47,8 @@ export function withClosedNodes(spec: RolloutSpec, facts: ClusterFacts, found: P
     podVerdict(pod, spec.drain, { daemonSets: new Set(), silentSeconds: 0 }).kind === 'skip'
   const pods = found.pods.filter((pod) => !closed.has(pod.nodeName) || !(belongsToNode(pod) || isSkipped(pod)))
   return [
-    { ...facts, nodes: nodesDuring({ ...roles, drain, nodes: facts.nodes }) },
+    { ...facts, nodes: nodesDuring(drain, facts.nodes, roles.sources) },
     { ...found, pods },
-  ]
-}
-
-/** A drain refuses before its first cordon what a rollout only predicts. */
-export async function podsOfDrain({ step, spec, facts }: StartInput): Promise<Finding[]> {
-  const [drain, roles] = [spec.job?.drain, rolesOf(facts.members)]
-  if (drain === undefined) return []
-
-  const all = await step.connections.cluster.allPods('recent', step.attempt.signal)
-  const own = roles.sources.flatMap(({ name }) => all.on(name))
-  const refused = refusedPods(own, spec.drain, { daemonSets: await existingDaemonSets(step, own), silentSeconds: 0 })
-  const written = await volumeReader(step).addTo(all.all())
-  const listed = isMove(drain) ? await step.connections.cluster.allWorkloads(step.attempt.signal) : 'forbidden'
-  const pods = listed === 'forbidden' ? written : withHiddenRules(written, facts.nodes, listed)
-  const policies = { policy: spec.drain, workloads: workloadPolicy(spec) }
-  // The selection has its own refusal then.
-  const lacksNewNodes = isMove(drain) && roles.targets.length === 0 && drain.withoutRoom === undefined
-  return [
-    ...[...refused].map(({ code, subject, reason, remedy, summary }) => ({
-      ...refusal(code, subject, reason, remedy),
-      ...(summary && { summary }),
-    })),
-    ...unknownJobs(spec.drain, own, pods),
-    ...(lacksNewNodes ? [] : homelessFindings({ ...roles, drain, nodes: facts.nodes, pods, ...policies })),
   ]
 }
 
@@ -101,11 +72,11 @@ export async function nodesOfDrain({ step, spec, facts, workloads }: PlanInput):
       sources.flatMap(({ name }) => workloads.pods.on(name)),
       spec.drain,
     ),
-    ...(isMove(spec.job.drain) ? await moveFindings(step, spec, facts) : []),
+    ...(isMove(spec.job.drain) ? await moveFindings(step, spec, facts, workloads.trial.after) : []),
   ]
 }
 
-async function moveFindings(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<Finding[]> {
-  const move = await readMove(step, facts, workloadPolicy(spec))
-  return [...deschedulerFindings(move.templates ?? []), ...doubtsInPlan(move)]
+async function moveFindings(step: Step, spec: RolloutSpec, facts: ClusterFacts, after: PodLookup): Promise<Finding[]> {
+  const move = await readMove(step, facts, spec.job?.drain ?? {}, workloadPolicy(spec))
+  return [...deschedulerFindings(move.templates ?? []), ...knownDoubts({ ...move, after }).doubts.map(doubtInPlan)]
 }

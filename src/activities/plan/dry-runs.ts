@@ -33,7 +33,7 @@ export function tryEvictions(step: Reading, evicted: readonly PodRecord[], secon
   return tryEach(step, [...byWorkload(evicted.filter(isServing))], EVICT, seconds, async (pod) => {
     const answer = await step.connections.cluster.tryEviction(pod, step.attempt.signal).catch((error: unknown) => {
       if (!(error instanceof PortError)) throw error
-      return { kind: 'failed', why: error.message.replace(/^could not evict pod \S+ /, '') }
+      return { kind: 'failed', why: error.answer ?? error.message }
     })
     if ('why' in answer && /webhook "|denied request/.test(answer.why)) return { why: answer.why, isCertain: false }
     return ['failed', 'slowDown'].includes(answer.kind) ? 'unknown' : 'admitted'

@@ -1,4 +1,5 @@
-import { type Finding, failingAt, impact } from '../../core/findings/finding.js'
+import { impact } from '../../core/findings/effects.js'
+import { type Finding, failingAt } from '../../core/findings/finding.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import { isChoosy, strandedPods } from '../../core/safety/stranded.js'
 import { isToDelete } from '../../core/strategies/rules.js'

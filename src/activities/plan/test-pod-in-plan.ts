@@ -1,24 +1,30 @@
-import { attention, type Finding, note } from '../../core/findings/finding.js'
+import { effect } from '../../core/findings/effects.js'
+import { attention, type Finding, refusal, withRemedies } from '../../core/findings/finding.js'
 import { runsLinux } from '../../core/offer/pod-checks.js'
-import type { PlanInput } from './check-input.js'
+import { testImageRefusals, WITHOUT_TEST } from '../../core/offer/test-image.js'
+import { wordsFor } from '../../core/text/job-words.js'
+import type { CheckInput, PlanInput } from './check-input.js'
 
-const ADVICE = attention(
-  'noTestPod',
-  'verify.testPod',
-  'a node with a broken network can pass as healthy',
-  'set verify.testPod: {}',
-)
 const ADMIT = 'allow pods with the label noderoll.io/test-pod, or set verify.testPod.namespace or verify.testPod.image'
 
-export async function testPodInPlan({ step, spec: { limits, job }, works }: PlanInput): Promise<Finding[]> {
+export async function testPodInPlan({
+  step,
+  spec: { limits, job },
+  works,
+}: CheckInput & Pick<PlanInput, 'works'>): Promise<Finding[]> {
   const { cluster } = step.connections
   const { signal } = step.attempt
   const nodes = works.flatMap(({ member }) => member.node ?? [])
   if (job?.undo || nodes.length === 0) return []
   const testPod = job?.drain?.testPod ?? limits.testPod
-  if (testPod === undefined) return job?.drain ? [] : [ADVICE]
+  if (testPod === undefined) return []
+  const wrongImage = testImageRefusals(testPod.image)
+  if (wrongImage.length > 0) return wrongImage
   const node = nodes.find(runsLinux)?.name
-  if (node === undefined) return [untested('testPodNeedsLinux', 'the test pod needs Linux')]
+  if (node === undefined)
+    return [
+      attention('testPodNeedsLinux', 'verify.testPod', 'no node will be tested, because the test pod needs Linux'),
+    ]
   const namespace = testPod.namespace ?? (await cluster.testPods.usualNamespace(signal))
   const asked = ['create', 'get', 'delete'].map((verb) =>
     cluster.isAllowed({ verb, group: '', resource: 'pods', namespace }, signal),
@@ -31,9 +37,19 @@ export async function testPodInPlan({ step, spec: { limits, job }, works }: Plan
   const place = { namespace, node, subject: '' }
   const state = await cluster.testPods.tryOut(place, { image: testPod.image, probes: [] }, signal)
   if (state.kind === 'refused') return [untested('testPodRefused', state.why, ADMIT)]
-  return [note('testPod', 'verify.testPod', `a small test pod in the namespace ${namespace} checks each changed node`)]
+  return [
+    effect(
+      'note',
+      'testPod',
+      'verify.testPod',
+      `a small test pod in the namespace ${namespace} checks each ${wordsFor(job).changed} node`,
+    ),
+  ]
 }
 
-function untested(code: string, why: string, fix?: string): Finding {
-  return attention(code, 'verify.testPod', `no node will be tested, because ${why}`, fix)
+function untested(code: string, why: string, fix: string): Finding {
+  return withRemedies(refusal(code, 'verify.testPod', `noderoll cannot test the network of a node, because ${why}`), [
+    { kind: 'repair', text: fix },
+    WITHOUT_TEST,
+  ])
 }

@@ -23,7 +23,7 @@ import { whyPodsWouldStrand } from './stranded-pods.js'
 
 /** Waits until the batch's nodes may stop: all other nodes are Ready, and the etcd quorum is safe (CKS-12, CKS-13). */
 export const preflightBatch = defineStep<'preflightBatch'>(
-  { does: 'start the change of', refusedAs: 'PreflightFailed' },
+  { does: ({ change }) => `start the ${change} of`, refusedAs: 'PreflightFailed' },
   async ({ spec, batch, running }, step) => {
     // No machine stops in a drain, and a person may need it most while other nodes are down.
     if (hasNoMachines(spec.target)) return

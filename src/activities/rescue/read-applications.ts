@@ -16,6 +16,7 @@ import { isCreatedSince, mayBeSlow } from '../../core/workloads/pod-health.js'
 import type { Surroundings } from '../../core/workloads/surroundings.js'
 import { isFinished } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
+import { withReceivers } from '../cluster/drain-facts.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import { inTime } from '../run/attempt.js'
 import type { Step } from '../run/define-step.js'
@@ -40,7 +41,10 @@ export async function readApplications(step: Step, input: ReleaseInput, facts: C
       const outages = await readOutages({ ...step, attempt }, applications.cursor)
       const earlierOutages = bounded(union(runningChanges(facts).flatMap((change) => change.outages ?? [])))
       const earlier = earlierOutages.length > 0 && { earlierOutages }
-      const [changed, isDone] = [changedFactsOf(facts, applications, applications.changes), outcome?.clearLastError]
+      const [changed, isDone] = [
+        changedFactsOf(await withReceivers({ ...step, attempt }, facts), applications, applications.changes),
+        outcome?.clearLastError,
+      ]
       const failures = isDone ? {} : await readFailures({ ...step, attempt }, input, applications, facts, changed)
       const { cluster } = step.connections
       const [listed, pods] = await Promise.all([

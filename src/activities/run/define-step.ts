@@ -6,8 +6,10 @@ import type { WorkLimit } from '../../api/timing.js'
 import { sayOwner } from '../../core/cluster/lock.js'
 import { type Batch, batchNodeName } from '../../core/model/batch.js'
 import { isSameRollout, sayHolder } from '../../core/model/holder.js'
+import { hasNoMachines } from '../../core/model/node-drain.js'
 import type { NodeStep } from '../../core/model/progress.js'
 import type { JobSpec, Target } from '../../core/model/spec.js'
+import { type JobWords, wordsFor } from '../../core/text/job-words.js'
 import { sayNames } from '../../core/text/lists.js'
 import type { Connections, World } from '../../ports/connections.js'
 import { PortError } from '../../ports/errors.js'
@@ -38,7 +40,7 @@ export interface LeaseStep extends Step {
 
 interface StepRules<I, O> {
   /** The verb in error messages such as "could not drain w-1". */
-  readonly does: string
+  readonly does: string | ((words: JobWords) => string)
   /** The failure type for a refused request, if a retry cannot help. */
   readonly refusedAs: FailureType
   /** True if the step only reads for a command, so a missing login ends it. Other steps retry: a machine may be off. */
@@ -74,7 +76,7 @@ export function defineStep<
 >(
   { does, refusedAs, isPreview, logAs, events }: StepRules<I, O>,
   run: (input: I, step: Needs extends 'needsLease' ? LeaseStep : Step) => Promise<O>,
-): (world: World) => (input: I, limit?: WorkLimit) => Promise<O> {
+): (world: World) => (input: I, limit: WorkLimit) => Promise<O> {
   return (world) => async (input, limit) => {
     const { spec, target = spec.target, rollout, node, jobs, batch, baseline, reason } = input as AnyInput
     const { server, namespace } = world.executions
@@ -103,7 +105,7 @@ export function defineStep<
       const mustHoldLease = (): Promise<void> => checkLease(step)
       const step: LeaseStep = { world, connections, attempt, holder, spec, target, tell, mustHoldLease }
       const output = await run(input, step)
-      return limit?.reportsWork ? { ...output, workedSeconds: attempt.sinceScheduledMs() / 1000 } : output
+      return limit.reportsWork ? { ...output, workedSeconds: attempt.sinceScheduledMs() / 1000 } : output
     }
     try {
       // `runAttempt` throws all other errors of the connection, so that they count against the time limit.
@@ -116,7 +118,8 @@ export function defineStep<
       logEnd(output)
       return output
     } catch (failed) {
-      const what = `could not ${does} ${names.length === 0 ? target.cluster : sayNames(names)}`
+      const verb = typeof does === 'string' ? does : does(wordsFor({ drain: hasNoMachines(target) }))
+      const what = `could not ${verb} ${names.length === 0 ? target.cluster : sayNames(names)}`
       if (failed instanceof CancelledFailure) logEnd({ kind: 'cancelled' })
       if (!(failed instanceof ApplicationFailure)) throw failed
       failed.message = `${what}: ${failed.message}`
@@ -183,4 +186,9 @@ function portFailure(error: PortError, refusedAs: FailureType): ApplicationFailu
     default:
       return kind satisfies never
   }
+}
+
+/** The activities `A` as a worker runs them: `step` in the workflow adds the second argument. */
+export type WithLimit<A> = {
+  readonly [K in keyof A]: A[K] extends (input: infer I) => infer O ? (input: I, limit: WorkLimit) => O : never
 }

@@ -1,6 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common'
 import type { NodeJob, RolloutActivities } from '../../api/activities.js'
 import { ACTIVITIES, type ActivityRow } from '../../core/monitoring/steps.js'
+import type { WithLimit } from './define-step.js'
 import { postpone } from './postpone.js'
 
 export const DEFAULT_SLOTS = 100
@@ -12,7 +13,7 @@ const ROWS: Readonly<Record<keyof RolloutActivities, ActivityRow>> = ACTIVITIES
 type Activity = (input: Partial<NodeJob>, ...rest: unknown[]) => Promise<unknown>
 
 /** Lets at most `slots` steps that need a slot run at the same time in this worker. More steps wait in the task queue. */
-export function withSlots(activities: RolloutActivities, slots: number): RolloutActivities {
+export function withSlots(activities: WithLimit<RolloutActivities>, slots: number): WithLimit<RolloutActivities> {
   let used = 0
   const inSlot =
     (activity: Activity): Activity =>
@@ -26,7 +27,10 @@ export function withSlots(activities: RolloutActivities, slots: number): Rollout
       }
     }
   const limited = Object.entries(activities).filter(([name]) => ROWS[name as keyof RolloutActivities].needsSlot)
-  return { ...activities, ...Object.fromEntries(limited.map(([name, activity]) => [name, inSlot(activity)])) }
+  return {
+    ...activities,
+    ...Object.fromEntries(limited.map(([name, activity]) => [name, inSlot(activity as Activity)])),
+  }
 }
 
 function noFreeSlot(slots: number): ApplicationFailure {

@@ -1,4 +1,3 @@
-import type { Info } from '@temporalio/activity'
 import { ApplicationFailure, msToNumber } from '@temporalio/common'
 import { LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../../api/timing.js'
 
@@ -8,21 +7,10 @@ export interface WorkClock {
   workedMs(): number
 }
 
-/**
- * Starts the clock of an attempt. It continues from `earlierMs`, so time in the task queue and worker outages do not
- * count. A step that an older noderoll version scheduled has no `limit`: Temporal ends it at a fixed time.
- */
-export function startClock(info: Info, limit: WorkLimit | undefined, earlierMs: number): WorkClock {
+/** Starts the clock of an attempt. It continues from `earlierMs`, so time in the task queue and worker outages do not count. */
+export function startClock({ seconds }: WorkLimit, earlierMs: number): WorkClock {
   const startedAt = performance.now()
-  const ownMs = (): number => performance.now() - startedAt
-  if (limit !== undefined) return { givenSeconds: limit.seconds, workedMs: () => earlierMs + ownMs() }
-  const beforeMs = info.currentAttemptScheduledTimestampMs - info.scheduledTimestampMs
-  return {
-    givenSeconds: info.scheduleToCloseTimeoutMs / 1000,
-    // Use the larger value. `Date.now()` may be behind the Temporal server's clock, and `beforeMs` does not include the
-    // time that this attempt spent in the task queue.
-    workedMs: () => Math.max(Date.now() - info.scheduledTimestampMs, beforeMs + ownMs()),
-  }
+  return { givenSeconds: seconds, workedMs: () => earlierMs + performance.now() - startedAt }
 }
 
 /** Returns the pause after which Temporal repeats an attempt that failed with this error. */

@@ -1,5 +1,5 @@
 import { rolesOf } from '../../core/cluster/drain-roles.js'
-import { faultsOfNewNodes } from '../../core/forecast/move-doubts.js'
+import { faultsOfNewNodes } from '../../core/forecast/new-nodes.js'
 import { CAP_OLD_POOL, whyPoolHasGrown } from '../../core/goals/drain.js'
 import { nameOf } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -36,14 +36,14 @@ const MOST_NAMED = 3
 
 /** Checks all changed nodes, all workloads, and the new pods on the latest nodes. */
 export const checkSoak = defineStep<'checkSoak'>(
-  { does: 'check the changed nodes of', refusedAs: 'SoakFailed' },
+  { does: ({ changed }) => `check the ${changed} nodes of`, refusedAs: 'SoakFailed' },
   async ({ spec, workloads, changes, pool, donorSearch }, step) => {
     const cached = await readChanged(step, spec, changes, 'recent', 'latest')
     // The cache of this worker can be older than the last verification.
     const facts =
       spec.job?.drain || whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
     const { changed } = facts
-    const reader = new WorkloadReader(step)
+    const reader = new WorkloadReader(step, 'recent')
     const ofPool = withNewKernel(changed.flatMap(({ member }) => (member.pool === pool ? member : [])))
     const latest = ofPool.slice(-MOST_NODES)
     const ofMove = spec.job?.drain && (await readNewNodes(step, workloadPolicy(spec)))

@@ -1,19 +1,30 @@
-import { crashedOnNewNodes, type PodsOfMove } from '../../core/forecast/move-doubts.js'
+import { crashedOnNewNodes, type PodsOfMove, withRuns } from '../../core/forecast/new-nodes.js'
 import { type Change, union } from '../../core/model/change.js'
 import { bounded } from '../../core/text/lists.js'
+import type { ClusterPods } from '../../ports/workloads.js'
 import type { Step } from '../run/define-step.js'
 import { updateRecord } from '../run/update-record.js'
 
-/** Stores the crashes on the new nodes for the doubts of a move, because their pods may be gone by its end. */
-export async function noteCrashes(step: Step, [change]: readonly Change[], move: PodsOfMove): Promise<void> {
+/** Stores the crashes and the runs of jobs on the new nodes, because their pods may be gone by the end of the move. */
+export async function noteCrashes(
+  step: Step,
+  [change]: readonly Change[],
+  move: PodsOfMove & { readonly pods: ClusterPods },
+): Promise<void> {
   if (change?.drain === undefined) return
-  const known = change.drain.crashed ?? []
-  const crashed = bounded(union(known, crashedOnNewNodes(move, (Date.now() - Date.parse(change.since)) / 1000)))
-  if (crashed.length === known.length) return
+  const { crashed = [], failedJobs = [], succeededJobs = [] } = change.drain
+  const sinceMs = Date.parse(change.since)
+  const jobs = withRuns(change.drain, move.pods.runsSince(sinceMs), move.targets)
+  const seen = {
+    crashed: bounded(union(crashed, crashedOnNewNodes(move, (Date.now() - sinceMs) / 1000))),
+    failedJobs: bounded(jobs.failedJobs),
+    succeededJobs: bounded(jobs.succeededJobs),
+  }
+  if (JSON.stringify(seen) === JSON.stringify({ crashed, failedJobs, succeededJobs })) return
   await updateRecord(step, (record) => ({
     ...record,
     changes: record.changes?.map((one) =>
-      one.since === change.since ? { ...one, drain: { ...one.drain, crashed } } : one,
+      one.since === change.since ? { ...one, drain: { ...one.drain, ...seen } } : one,
     ),
   }))
 }

@@ -1,7 +1,7 @@
 import type { SteeringActivities } from '../../api/steering.js'
-import type { WorkLimit } from '../../api/timing.js'
 import type { World } from '../../ports/connections.js'
 import { attempting } from '../run/attempt.js'
+import type { WithLimit } from '../run/define-step.js'
 import { calendarOf } from './calendar.js'
 import { callHook } from './call-hook.js'
 import { checkSoak } from './check-soak.js'
@@ -9,15 +9,12 @@ import { readGates } from './read-gates.js'
 import { readObjectGates } from './read-object-gates.js'
 
 /** Windows, queries and hooks need no connection to the cluster. So the second hook also runs while the cluster is down. */
-export function steeringActivities(world: World): Omit<SteeringActivities, 'planSteering'> {
+export function steeringActivities(world: World): WithLimit<Omit<SteeringActivities, 'planSteering'>> {
   return {
     checkSoak: checkSoak(world),
     readObjectGates: readObjectGates(world),
-    readWindows: ({ windows, nowMs }, limit?: WorkLimit) =>
-      attempting('', async () => calendarOf(windows, nowMs), limit),
-    readGates: ({ gates }, limit?: WorkLimit) =>
-      attempting('', ({ signal }) => readGates(world.endpoints, gates, signal), limit),
-    callHook: (call, limit?: WorkLimit) =>
-      attempting(call.data.node, (attempt) => callHook(world.endpoints, call, attempt), limit),
+    readWindows: ({ windows, nowMs }, limit) => attempting('', async () => calendarOf(windows, nowMs), limit),
+    readGates: ({ gates }, limit) => attempting('', ({ signal }) => readGates(world.endpoints, gates, signal), limit),
+    callHook: (call, limit) => attempting(call.data.node, (attempt) => callHook(world.endpoints, call, attempt), limit),
   }
 }

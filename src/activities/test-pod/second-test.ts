@@ -6,7 +6,6 @@ import { podThatWaitsFor } from '../../core/offer/other-causes.js'
 import {
   demandedChecks,
   failedIn,
-  inOneList,
   notTested,
   sayFaultIn,
   TEST_POD_SECONDS,
@@ -60,7 +59,7 @@ export class SecondTest {
     this.#step = step
     this.#job = job
     this.#settings = settings
-    const before = inOneList(testBefore(job) ?? notTested('no test pod ran before the change'))
+    const before = testBefore(job) ?? notTested('no test pod ran before the change')
     const demanded = demandedChecks(before, job.limits.mayLose)
     this.#wanted = without(
       before,

@@ -21,7 +21,7 @@ export interface OfferCheck {
   readonly verified?: VerifiedOffer | undefined
 }
 
-/** Returns what the node must offer. Releases stored a part of it in the baseline, and a part for the group. */
+/** Returns what the node must offer. */
 function expectedOffer({ baseline, peers, formerPeers }: VerifyJob, { marks }: NodeRecord): Offer {
   return { taints: [], ...(peers ?? (marks.failure === null ? undefined : formerPeers)), ...baseline.before }
 }
@@ -62,5 +62,5 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
 async function sayFault(reader: WorkloadReader, fault: Fault): Promise<string> {
   const before = fault.kind === 'DaemonSet' ? fault.daemonSet.revision : undefined
   const now = before === undefined ? null : await reader.workload(`DaemonSet ${fault.name}`)
-  return now !== null && (now.revision !== before || now.isUpdating) ? `${fault.why}. ${NEW_TEMPLATE}` : fault.why
+  return now !== null && (now.revision !== before || now.isUpdating) ? `${fault.why}. ${NEW_TEMPLATE.text}` : fault.why
 }

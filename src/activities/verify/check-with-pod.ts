@@ -45,7 +45,7 @@ export class CheckWithPod {
   async end(node: NodeRecord): Promise<{ readonly test: NodeTest | undefined; readonly warnings: readonly string[] }> {
     await this.#change(node, uncordonAfterTest)
     const isTurnedOff = this.#job.limits.testPod === undefined && testBefore(this.#job)?.passed.length
-    const off = isTurnedOff ? [`noderoll did not test ${node.name}, because the spec no longer has verify.testPod`] : []
+    const off = isTurnedOff ? [`noderoll did not test ${node.name}, because verify.testPod is now false`] : []
     return { test: this.#result, warnings: this.#test?.warnings ?? off }
   }
 

@@ -1,5 +1,5 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
-import { PortError } from '../../ports/errors.js'
+import { unlessForbidden } from '../../ports/errors.js'
 import type { Watching } from '../../ports/watching.js'
 import type { Step } from '../run/define-step.js'
 import { pause, type Seen } from '../run/wait.js'
@@ -41,8 +41,7 @@ export function kubeletReport(step: Step, warnings: Set<string>): (node: string)
   let hasReported = false
   return async (node) => {
     if (hasReported) return { done: true }
-    const renewal = await step.connections.cluster.leaseRenewal(node, step.attempt.signal).catch((error: unknown) => {
-      if (!(error instanceof PortError) || !error.notAllowed) throw error
+    const renewal = await unlessForbidden(step.connections.cluster.leaseRenewal(node, step.attempt.signal), () => {
       warnings.add(NOT_ALLOWED)
       return null
     })

@@ -6,6 +6,7 @@ import { awaitsUnseal, type PodRecord, podName } from '../../core/model/pods.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
 import { bounded, sayNames, sayReasons } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
+import { doubtsOf } from '../../core/workloads/judgement.js'
 import { lacksRoom } from '../../core/workloads/new-pods.js'
 import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 
@@ -57,7 +58,7 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
     ...skipRemedies(harmed),
   ]
   const why = `workloads ${what}: ${sayReasons(harmed.map((one) => one.why))}${kept}`
-  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [] }
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], doubts: doubtsOf(harmed) }
 }
 
 /** For a stop before `workloads.timeout`. */
@@ -66,7 +67,7 @@ export function crashingWorkloads(harmed: readonly Judged[]): Broken {
   const why = `workloads kept ${drain ? 'failing after the move' : 'crashing on changed nodes'}: ${sayReasons(harmed.map((one) => one.why))}`
   const failing = bounded(harmed.map(({ id }) => id))
   const remedies = [...(drain ? [moreTime(timeoutSeconds)] : []), ...skipRemedies(harmed)]
-  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], failing }
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], failing, doubts: doubtsOf(harmed) }
 }
 
 function joinHolder({ heldVolume, ...pod }: PodRecord): Remedy[] {

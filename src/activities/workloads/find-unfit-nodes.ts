@@ -6,7 +6,7 @@ import { unfitNodes } from './unfit-nodes.js'
 
 /** Finds the changed nodes that have blocked a drain, because the successors of its pods cannot start there. */
 export const findUnfitNodes = defineStep<'findUnfitNodes'>(
-  { does: 'check the changed nodes of', refusedAs: 'WorkloadsUnhealthy' },
+  { does: ({ changed }) => `check the ${changed} nodes of`, refusedAs: 'WorkloadsUnhealthy' },
   async ({ spec, workloads, changes }, step) => {
     const facts = await readChanged(step, spec, changes, 'recent')
     const timeoutSeconds = Math.min(spec.drain.timeoutSeconds, workloadPolicy(spec).timeoutSeconds)

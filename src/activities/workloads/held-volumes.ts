@@ -2,7 +2,7 @@ import { type PodRecord, podName } from '../../core/model/pods.js'
 import { hasLasted, type Timing } from '../../core/workloads/pod-health.js'
 import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import { isFinished } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
+import { isForbidden } from '../../ports/errors.js'
 import type { WorkloadReader } from './workload-reader.js'
 
 /** Sets `heldVolume` if the pod waits for a disk that a pod on another node keeps. Its status is that of a slow pod. */
@@ -24,5 +24,5 @@ export async function withHeldVolume(
 
 /** The pod then counts as slow, and `readFates` warns of the missing permission. */
 function unknownIfForbidden(error: unknown): undefined {
-  if (!(error instanceof PortError && error.notAllowed)) throw error
+  if (!isForbidden(error)) throw error
 }

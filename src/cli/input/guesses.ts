@@ -27,13 +27,33 @@ const GUESSES: Readonly<Record<string, string>> = {
   '--auto-approve': 'to roll without a question, run: noderoll run --yes',
   '--parallel --concurrency --serial --batch-size': 'to roll several nodes at a time, write --max-unavailable COUNT',
   '--context --kubeconfig': 'write it into the section kubernetes of the spec',
+  '--as --as-group --as-uid --as-user-extra': 'write it into the user of the kubeconfig',
+  '-s --server --cluster --user --token --username --password --client-certificate --client-key':
+    'write it into a context of the kubeconfig, and choose that context',
+  '--certificate-authority --insecure-skip-tls-verify --tls-server-name': 'write it into the cluster of the kubeconfig',
+  '-v --v --vmodule --log-flush-frequency --profile --profile-output': 'to see more, write --verbose',
+  '--request-timeout --cache-dir --disable-compression --match-server-version --warnings-as-errors --kuberc':
+    'noderoll does not need this option of kubectl; remove it',
 }
 
 /** Returns the right way for a command or an option that does not exist. `words` are the words after the command. */
 export function insteadOf(guess: string, words: readonly string[]): string | undefined {
-  const [name = ''] = guess.split('=')
+  const [name = ''] = guess.split(/=|(?<=^-v)\d/)
   const [, advice] = Object.entries(GUESSES).find(([names]) => names.split(' ').includes(name)) ?? []
   // Options and files must not become names of nodes.
   const areNames = words.length > 0 && words.every((word) => /^(?!.*\.(ya?ml|json)$)[a-z\d][-a-z\d.]*$/.test(word))
   return advice?.replace(' NODES', areNames ? ` --node ${words.join(',')}` : '')
+}
+
+const OF_KUBECTL = /^--(context|kubeconfig|as|as-group)(=|$)/
+const WITHOUT_VALUE = /^(--local|--help|--version|-h|-V|-o.+|--.*=.*)$/
+
+/** kubectl takes its options before the command, too. Moves them behind it. */
+export function withCommandFirst(argv: readonly string[]): string[] {
+  const [before, moved, rest] = [argv.slice(0, 2), [] as string[], argv.slice(2)]
+  while (rest[0]?.startsWith('-')) {
+    const words = OF_KUBECTL.test(rest[0]) ? moved : before
+    words.push(...rest.splice(0, WITHOUT_VALUE.test(rest[0]) ? 1 : 2))
+  }
+  return [...before, ...rest.slice(0, 1), ...moved, ...rest.slice(1)]
 }

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { NOT_FOR_UNDO } from '../../core/findings/further-fields.js'
+import { areFields, type Fields, NOT_FOR_UNDO } from '../../core/findings/further-fields.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { type GlobalOptions, poolOption } from './options.js'
 import { readRollout } from './spec-file.js'
@@ -17,6 +17,7 @@ export interface JobOptions extends TaskOptions {
   readonly rebootIfRequired?: true
   readonly replace?: true
   readonly undo?: true
+  readonly acceptDataLoss?: readonly string[]
 }
 
 export function names(text: string, others: readonly string[] = []): string[] {
@@ -32,7 +33,20 @@ function selectionOptions(): Option[] {
     new Option('--max-unavailable <count>', 'Roll this many worker nodes at a time, such as 2 or 25%').argParser(
       parseCount,
     ),
+    acceptDataLossOption(),
   ]
+}
+
+export function acceptDataLossOption(): Option {
+  return new Option('--accept-data-loss <name>', 'Give up the data of NAMESPACE/WORKLOAD, or a volume').argParser(names)
+}
+
+/** Adds to what the spec gives up. Only the name of a workload has a slash. */
+export function withAcceptedLoss(written: unknown, given: readonly string[] | undefined): Fields {
+  if (given === undefined || (written !== undefined && !areFields(written))) return {}
+  const more = (field: string, isWorkload: boolean): unknown[] =>
+    [written?.[field] ?? [], given.flatMap((name) => (name.includes('/') === isWorkload ? name.trim() : []))].flat()
+  return { acceptDataLoss: { ...written, workloads: more('workloads', true), volumes: more('volumes', false) } }
 }
 
 function kindOptions(): Option[] {
@@ -96,6 +110,7 @@ export function withOptions(value: unknown, options: JobOptions): unknown {
     ...(node && { nodes: node }),
     ...(skipNode && { skipNodes: [written.skipNodes ?? [], skipNode].flat() }),
     ...(limit && { limit }),
+    ...withAcceptedLoss(written.acceptDataLoss, options.acceptDataLoss),
     ...(maxUnavailable && { overrideMaxUnavailable: maxUnavailable }),
     ...(reboot && { reboot, rollout: true }),
     ...withTaskOptions(written.task, options),

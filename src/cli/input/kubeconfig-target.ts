@@ -4,25 +4,33 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import type { TargetRequest } from '../../client/check-request.js'
+import type { ConnectionOptions } from '../../client/connection-settings.js'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { NODES_PROVIDER } from '../../core/model/node-drain.js'
+import { useOwnLogin } from '../../local/own-login.js'
 import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
+import { addImpersonation, type ImpersonationOptions, impersonationIn, impersonationWords } from './impersonation.js'
 
-export interface KubeconfigOptions {
+export interface KubeconfigOptions
+  extends ImpersonationOptions,
+    Pick<ConnectionOptions, 'namespace' | 'address' | 'env'> {
   readonly context?: string
   readonly kubeconfig?: string
   readonly recordsNamespace?: string
 }
 
+const NOT_OF_KUBERNETES =
+  '--namespace names a namespace of Temporal, not of Kubernetes; remove it. If you mean Temporal, add --address'
+
 export function addKubeconfigOptions(command: Command, about = 'Without a spec: use'): Command {
-  return command
+  return addImpersonation(command)
     .addOption(new Option('--context <name>', `${about} this context of the kubeconfig`))
     .addOption(new Option('--kubeconfig <path>', `${about} this kubeconfig (KUBECONFIG)`))
     .addOption(new Option('--records-namespace <name>', `${about} this namespace for the lock (default: kube-system)`))
 }
 
-export function namesKubeconfig({ context, kubeconfig, recordsNamespace }: KubeconfigOptions): boolean {
-  return (context ?? kubeconfig ?? recordsNamespace) !== undefined
+export function namesKubeconfig({ context, kubeconfig, recordsNamespace, as, asGroup }: KubeconfigOptions): boolean {
+  return (context ?? kubeconfig ?? recordsNamespace ?? as ?? asGroup) !== undefined
 }
 
 /** Returns the section `kubernetes` of a spec. It names the context, because the current one can change meanwhile. */
@@ -33,23 +41,30 @@ export async function kubernetesOf(
   const { context, kubeconfig, recordsNamespace, knownSpec } = options
   for (const [flag, value] of Object.entries({ context, kubeconfig, 'records-namespace': recordsNamespace }))
     if (value === '') throw new NoderollError('usage', `--${flag} is empty; give it a value, or remove it`)
-  const [{ kubectlOptions }, { currentContext }] = await Promise.all([
+  if (options.namespace !== undefined && (options.address ?? options.env) === undefined)
+    throw new NoderollError('usage', NOT_OF_KUBERNETES)
+  const [{ kubectlOptions }, { currentContext, hasOnlyPodLogin }] = await Promise.all([
     import('./kubectl-options.js'),
     import('../../local/cluster-of-drain.js'),
   ])
+  useOwnLogin({ allowsInsecure: true, usesTerminal: true, ...impersonationIn(options) })
   const asked: TargetRequest['kubernetes'] = {
     ...written,
     ...(context && { context }),
     ...(kubeconfig && { kubeconfig: resolve(kubeconfig) }),
     ...(recordsNamespace && { namespace: recordsNamespace }),
   }
-  if (asked.inCluster) return asked
-
-  const kubernetes = { ...asked, context: asked.context ?? currentContext(asked.kubeconfig ?? null) }
-  const forKubectl = kubectlOptions({ kubernetes })
+  const isInPod = asked.inCluster ?? ((asked.context ?? asked.kubeconfig) === undefined && hasOnlyPodLogin())
+  const kubernetes = isInPod
+    ? { ...asked, inCluster: true }
+    : { ...asked, context: asked.context ?? currentContext(asked.kubeconfig ?? null) }
+  const forKubectl = [...kubectlOptions({ kubernetes }), ...impersonationWords(options)]
   const words = [...forKubectl, ...(asked.namespace ? ['--records-namespace', asked.namespace] : [])]
+  if (asked.inCluster && words.length === 0) return kubernetes
   // Without an option, the next command would read the spec in this folder.
-  knownSpec.useKubeconfig(words.length === 0 && existsSync(DEFAULT_SPEC) ? ['--context', kubernetes.context] : words)
+  knownSpec.useKubeconfig(
+    words.length === 0 && existsSync(DEFAULT_SPEC) && kubernetes.context ? ['--context', kubernetes.context] : words,
+  )
   knownSpec.useKubectl(forKubectl)
   return kubernetes
 }
@@ -65,7 +80,6 @@ export async function targetOfKubeconfig(
     })
   })
   const { clusterOfDrain } = await import('../../local/cluster-of-drain.js')
-  const { cluster, runsOtherJob } = await clusterOfDrain(kubernetes)
-  if (!runsOtherJob) options.knownSpec.speakOfDrain('options')
+  const { cluster } = await clusterOfDrain(kubernetes)
   return { cluster, kubernetes, machines: { provider: NODES_PROVIDER } }
 }

@@ -19,7 +19,7 @@ export const strictOption = (): Option =>
   )
 
 export function exitCodeOfPlan(
-  { refusals, predictedFailures = [], findings = [] }: PlanReport,
+  { refusals, predictedFailures, findings }: PlanReport,
   { strict }: PlanViewOptions,
 ): ExitCode {
   if (refusals.length > 0) return EXIT.refused

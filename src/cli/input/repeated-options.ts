@@ -38,7 +38,8 @@ export function sameCommand(name: 'run' | 'start', spec: JobSpec, options: objec
   if ('again' in options) return options.again as string[]
   const command = commandOf(spec, name === 'run' ? process.cwd() : null)?.concat(
     wordsOf(options, name === 'run' ? RUN : START),
-    'taskLog' in options && options.taskLog === false ? ['--no-task-log'] : [],
+    wordsOf(options, { acceptDataLoss: '--accept-data-loss' }),
+    'taskLog' in options ? [options.taskLog ? '--task-log' : '--no-task-log'] : [],
   )
   return command && isShortCommand(command) ? command : undefined
 }

@@ -15,8 +15,7 @@ export interface FileOption extends KubeconfigOptions {
 
 /** What a command works on: a spec, or the rollouts of a cluster. */
 export type Subject =
-  | { readonly kind: 'spec'; readonly file: string }
-  | { readonly kind: 'cluster'; readonly cluster: string }
+  { readonly kind: 'spec'; readonly file: string } | { readonly kind: 'cluster'; readonly cluster: string }
 
 const SPEC_ENDING = /\.(ya?ml|json)$/i
 
@@ -50,15 +49,6 @@ export function subjectOf(argument: string | undefined, { file }: FileOption): S
   return { kind: 'cluster', cluster: argument }
 }
 
-/** Returns the name of the cluster: the argument itself, or the name in a spec. */
-export async function clusterOf(
-  argument: string | undefined,
-  options: FileOption & Pick<GlobalOptions, 'knownSpec'>,
-): Promise<string> {
-  const asked = await readAnySubject(argument, options)
-  return typeof asked === 'string' ? asked : asked.cluster
-}
-
 /** Like `readSubject`, for a command that also works after a drain. Without a spec, it takes the kubeconfig. */
 export async function readAnySubject(
   argument: string | undefined,
@@ -73,7 +63,7 @@ export function usesKubeconfig(argument: string | undefined, options: FileOption
   const named = argument ?? options.file
   if (named === undefined) return namesKubeconfig(options) || !existsSync(DEFAULT_SPEC)
   if (!namesKubeconfig(options)) return false
-  const why = '--context, --kubeconfig and --records-namespace are only for a call without a spec or a name'
+  const why = '--context, --kubeconfig, --as and --records-namespace are only for a call without a spec or a name'
   throw new NoderollError('usage', `${why}; remove them, or remove ${named}`)
 }
 

@@ -14,7 +14,7 @@ export async function readRollout(
   const document = await readKnownSpec(path, known)
   const spec = change(document.value)
   const { checkRollout, withOnlyNodes } = await import('../../client/check-request.js')
-  if (checkRollout(spec, document).job?.drain) known.speakOfDrain('fields')
+  checkRollout(spec, document)
   const { orderWarnings } = await import('./spec-document.js')
   for (const warning of orderWarnings(document)) process.stderr.write(`noderoll: ${printableLine(warning)}\n`)
   return withOnlyNodes(spec) as RolloutRequest

@@ -2,7 +2,7 @@ import { styleText } from 'node:util'
 import type { AccountReason, NodeAccount } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 
-/** Older workers report no account. `isShown` leaves out the reasons that another paragraph gives. */
+/** `isShown` leaves out the reasons that another paragraph gives. */
 export function accountLines(account: NodeAccount | undefined, isShown: (reason: AccountReason) => boolean): string[] {
   if (account === undefined) return []
   const reasons = account.reasons.filter(isShown).map((one) => styleText('yellow', `  ${sayAccountReason(one)}`))

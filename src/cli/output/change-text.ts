@@ -67,7 +67,7 @@ export function waysOn(cluster: string, changes: readonly OpenChange[], reader?:
 /** For a stop that an open change does not record as its failure, such as a blocked drain. */
 export function waysOnAfterStop(cluster: string, changes: readonly OpenChange[], reader?: Reader): string[] {
   const remedies = waysOnOf(cluster, changes).map((one) =>
-    one.kind === 'retry' ? { ...one, text: `fix the cause, then ${one.text}` } : one,
+    one.kind === 'retry' ? { ...one, text: `fix the cause, then ${one.text}`, label: undefined } : one,
   )
   return remedyLines(safestWays(remedies, { openChanges: changes }), reader)
 }

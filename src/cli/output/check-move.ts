@@ -2,8 +2,8 @@
 
 import type { CheckMove, MoveFinding } from '../../core/check/report.js'
 import { sayFindingTo } from '../../core/findings/finding.js'
+import { withoutKind } from '../../core/model/workload-state.js'
 import { counted, sayNames } from '../../core/text/lists.js'
-import { withoutKind } from '../../core/workloads/workload.js'
 import { groupsOf, WIDTH } from './check-screen.js'
 import { foldLines } from './layout.js'
 
@@ -18,15 +18,14 @@ const HEADINGS: Readonly<Record<MoveFinding['level'], string>> = {
 /** Fills at most `rows`, but always shows the worst entry. */
 export function moveLines({ findings }: CheckMove, rows: number): string[] {
   const most = Number.isFinite(rows) ? MOST_NAMES : Infinity
-  const causeOf = ({ code, subject, reason }: MoveFinding): string =>
-    code === 'podStranded' ? reason.replace(subject, '') : reason
+  const causeOf = ({ reason, summary = reason }: MoveFinding): string => summary
   const lines: string[] = []
   let shown = 0
   for (const group of groupsOf(findings, causeOf)) {
     const [first] = group
     const names = first.code === 'podStranded' ? group.map(({ subject }) => withoutKind(subject)) : []
-    const reason = `${sayNames(names, most)}${causeOf(first)}`.replace('the move will end with a doubt: ', '')
-    const said = sayFindingTo({}, { ...first, level: 'note', reason }).replace(/^/gm, '  ')
+    const reason = `${sayNames(names, most)} ${causeOf(first)}`.trimStart()
+    const said = sayFindingTo({}, { ...first, reason }).replace(/^/gm, '  ')
     const heading = findings[shown - 1]?.level === first.level ? [] : [HEADINGS[first.level]]
     const entry = [...heading, ...foldLines(said, WIDTH).split('\n')]
     const left = findings.length - shown

@@ -3,7 +3,7 @@ import { accessEntryOf, type Task } from '../../core/model/task.js'
 import { inShell } from '../../core/text/shell-word.js'
 import { DEFAULT_SPEC } from './known-spec.js'
 
-/** Returns the command that continues an interrupted `run` from `folder`. Older versions have stored no path. */
+/** Returns the command that continues an interrupted `run` from `folder`. A spec from stdin has no path. */
 export function continueCommand(specPath: unknown, task: Task | undefined, folder: string): string {
   const near = typeof specPath === 'string' ? relative(folder, specPath) : 'SPEC'
   const file = near.startsWith('..') ? String(specPath) : near

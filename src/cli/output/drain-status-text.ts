@@ -2,10 +2,11 @@ import { styleText } from 'node:util'
 import type { ClusterStatus } from '../../api/activities.js'
 import type { Reader } from '../../core/findings/reader.js'
 import { sayMoment } from '../../core/model/hold.js'
+import { withoutKind } from '../../core/model/workload-state.js'
 import { drainVerdictLines, sayDrained, sayEmptied, waysAfterDrain } from '../../core/remedies/of-drain.js'
-import { stopOf } from '../../core/remedies/stop.js'
+import { type Stop, stopOf } from '../../core/remedies/stop.js'
+import { inDrainOptions } from '../../core/text/drain-options.js'
 import { sayNames } from '../../core/text/lists.js'
-import { withoutKind } from '../../core/workloads/workload.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { paragraphs, terminalWidth } from './layout.js'
 import { holderLines, sayProtected } from './status-text.js'
@@ -23,25 +24,42 @@ export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Read
     const title = `${cluster}: a drain ${lastStop.failed.length > 0 ? 'stopped' : 'was cancelled'} at ${sayMoment(Date.parse(lastStop.at))}`
     const ended = { ...lastStop, cluster, drain, age: lastStop.checkedAt ? ('checked' as const) : ('stored' as const) }
     const stop = stopOf({ ...ended, remedies: waysAfterDrain(ended, lastStop.remedies) })
-    return paragraphs(stopScreen(title, stop, { reader, verbose, columns: terminalWidth() }), others).join('\n')
+    return paragraphs(stopScreen(title, withOptions(stop), { reader, verbose, columns: terminalWidth() }), others).join(
+      '\n',
+    )
   }
 
   const isRunning = holderState === 'running' && !interruption
   const now = holder === null ? 'no job is running' : isRunning ? 'a job is running' : 'locked by an unfinished job'
   const down = status.applications?.down ?? []
+  const touched = [...(drain?.moved ?? []), ...(drain?.waiting ?? [])]
+  const unmoved = drain && touched.length === drain.movedWorkloads ? down.filter((id) => !touched.includes(id)) : []
   const last =
     drain &&
     holder === null &&
     (lastError
-      ? [`${lastError}. Emptied: ${sayEmptied(drain)}`]
+      ? [`${inDrainOptions(lastError)}. Emptied: ${sayEmptied(drain)}`]
       : [`${sayDrained(drain)}.`, ...drainVerdictLines(drain)])
   return paragraphs(
     [
       `${styleText('bold', cluster)}: ${now}`,
       down.length > 0 && styleText('red', `Down now: ${sayNames(down.map(withoutKind))}.`),
-      ...(holder === null ? [] : holderLines(holder, status)),
+      holder === null && unmoved.length > 0 && `The last drain has not moved ${sayNames(unmoved.map(withoutKind))}.`,
+      ...(holder === null ? [] : holderLines(holder, status)).map(
+        (line) => line && (status.progress?.change?.drain ? inDrainOptions(line) : line),
+      ),
     ],
     last ? [`At the end of the last drain: ${last[0]}`, ...last.slice(1)] : [],
     [!drain?.areProtected && sayProtected(status), ...others],
   ).join('\n')
+}
+
+/** Only the stop of a drain gets its options. The error of another job keeps the fields of its spec. */
+function withOptions({ parts, details, remedies, ...stop }: Stop): Stop {
+  return {
+    ...stop,
+    parts: parts.map(({ label, lines }) => ({ label, lines: lines.map(inDrainOptions) })),
+    details: details.map(inDrainOptions),
+    remedies: remedies.map((one) => ({ ...one, text: inDrainOptions(one.text) })),
+  }
 }

@@ -1,7 +1,6 @@
 import { type NoderollUser, type Reader, sayCommand, withSpec } from '../../core/findings/reader.js'
-import { inDrainOptions, inDrainWords } from '../../core/remedies/drain-words.js'
-import { withSpecOption } from '../../core/remedies/older-sentences.js'
 import { withKubectlOptions } from '../../core/text/commands-in-text.js'
+import { inDrainOptions } from '../../core/text/drain-options.js'
 import { printableLine } from '../../core/text/printable.js'
 
 export const DEFAULT_SPEC = 'rollout.yaml'
@@ -12,6 +11,7 @@ export class KnownSpec implements Reader {
   /** As the user wrote it. */
   path: string | undefined
   #kubectl = ''
+  hasOnlyKubeconfig = false
   #inOwnWords = (text: string): string => text
 
   use(path: string): void {
@@ -22,12 +22,20 @@ export class KnownSpec implements Reader {
 
   /** For a command without a spec. `words` are the options that lead to its cluster. */
   useKubeconfig(words: readonly string[]): void {
+    this.hasOnlyKubeconfig = true
     this.noderoll = { ...this.noderoll, file: words.map(printableLine) }
   }
 
-  /** With `options`, the output also names the options of `noderoll drain` instead of the fields of a spec. */
-  speakOfDrain(by: 'options' | 'fields'): void {
-    this.#inOwnWords = (text) => inDrainWords(by === 'options' ? inDrainOptions(text) : text)
+  /** The output then names the options of `noderoll drain` instead of the fields of a spec. */
+  speakOfDrain(): void {
+    this.#inOwnWords = inDrainOptions
+  }
+
+  /** For a command without a spec that shows a rollout. Its advice must suit the job of that rollout. */
+  useStart({ command, specFile }: Readonly<Record<string, unknown>> = {}): void {
+    if (Array.isArray(command) && command[1] === 'drain') this.speakOfDrain()
+    else if (typeof specFile === 'string') this.use(specFile)
+    else this.noderoll = { ...this.noderoll, file: undefined }
   }
 
   useOptions(options: Omit<NoderollUser, 'file'>): void {
@@ -40,6 +48,6 @@ export class KnownSpec implements Reader {
 
   /** Leaves the placeholder if no spec is known, because the default file can name another cluster. */
   completeCommands(text: string): string {
-    return withSpec(withSpecOption(withKubectlOptions(this.#inOwnWords(text), this.#kubectl)), this.noderoll)
+    return withSpec(withKubectlOptions(this.#inOwnWords(text), this.#kubectl), this.noderoll)
   }
 }

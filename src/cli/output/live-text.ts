@@ -5,6 +5,7 @@ import { isEnded, type NodeProgress, type Progress, sayStep } from '../../core/m
 import { headline, isPastLastNode } from '../../core/monitoring/headline.js'
 import { saySkips, withSharedWaits } from '../../core/monitoring/shared-reasons.js'
 import { splitAtCommands } from '../../core/text/commands-in-text.js'
+import { wordsFor } from '../../core/text/job-words.js'
 import { KnownSpec } from './known-spec.js'
 import { foldLines, paragraphs, rowsOf, table } from './layout.js'
 import { changeLine, lastErrorLine, sayEnd, shortTime, waitLines } from './progress-text.js'
@@ -54,7 +55,7 @@ function liveLines(progress: Progress, frame: Frame, most: number): string[] {
       lastError !== null && lastErrorLine(lastError),
     ],
     nodeLines(rows, frame, most),
-    pools.map((pool) => barLine(pool, pools, frame)),
+    pools.map((pool) => barLine(pool, progress, frame)),
     [
       ...skipped.slice(0, most).map((line) => styleText('yellow', line)),
       ...more(skipped.length, most, 'skipped'),
@@ -108,9 +109,9 @@ function more(count: number, most: number, what: string): string[] {
   return count > most ? [`and ${count - most} more ${what}`] : []
 }
 
-function barLine(pool: PoolCounts, pools: readonly PoolCounts[], { columns, unicode }: Frame): string {
+function barLine(pool: PoolCounts, { pools, change }: Progress, { columns, unicode }: Frame): string {
   const done = pool.machines - pool.outOfDate
-  const counts = `${done} of ${pool.machines}${pool.unavailable === 0 ? '' : `, ${pool.unavailable} unavailable`}`
+  const counts = `${done} of ${pool.machines}${pool.unavailable === 0 ? '' : `, ${pool.unavailable} ${wordsFor(change).unavailable}`}`
   const name = pool.pool.padEnd(Math.max(...pools.map((one) => one.pool.length)))
   const width = Math.min(BAR_COLUMNS, columns - name.length - counts.length - 4)
   // A bar of fewer than five columns is not readable.

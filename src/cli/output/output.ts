@@ -1,5 +1,6 @@
 import type { PlanReport } from '../../api/activities.js'
 import { sayFinding } from '../../core/findings/finding.js'
+import { sentencesOf } from '../../core/findings/lists.js'
 import type { Progress, ProgressRequest } from '../../core/model/progress.js'
 import { printable, printableIn, printableJson } from '../../core/text/printable.js'
 import type { Format } from '../input/options.js'
@@ -28,7 +29,7 @@ export interface Output {
   /** Returns the warnings that this command has not printed yet, and counts them as printed. */
   unsaid(warnings: readonly string[]): string[]
   /** Call this after printing a plan. The progress and the result then do not repeat its warnings. */
-  hasShownPlan(plan: Pick<PlanReport, 'warnings' | 'findings'>): void
+  hasShownPlan(plan: Pick<PlanReport, 'findings'>, shown?: 'onlyFaults'): void
   /** The warnings of that plan that ask for an edit of the spec. The result repeats them. */
   readonly edits: ReadonlySet<string>
   notInPlan(warnings: readonly string[]): string[]
@@ -63,9 +64,9 @@ export function createOutput(format: Format, knownSpec: KnownSpec = new KnownSpe
     knownSpec,
     notInPlan,
     edits,
-    hasShownPlan: ({ warnings, findings = [] }) => {
+    hasShownPlan: ({ findings }, shown) => {
       for (const one of findings) if (one.code === 'specHoldsUndone') edits.add(sayFinding(printableIn(one)))
-      for (const one of printableIn(warnings)) planned.add(one)
+      if (shown !== 'onlyFaults') for (const one of printableIn(sentencesOf({ findings }, 'warning'))) planned.add(one)
     },
     unsaid: (warnings) => notInPlan(warnings).filter((one) => !said.has(one) && said.add(one)),
     answer: (value, text) => {

@@ -18,3 +18,8 @@ export function spellCommands(how: (command: string) => string): void {
 export function withOwnName(text: string): string {
   return text.replace(COMMAND, (_, command: string) => spell(command))
 }
+
+/** False in the one file that has only the check. */
+export function hasAllCommands(): boolean {
+  return spell('check').endsWith('noderoll check')
+}

@@ -2,7 +2,7 @@ import type { PlanReport } from '../../api/activities.js'
 import { GRANT_PERMISSION } from '../../core/access/permissions.js'
 import { type Finding, isRefusal, sayFinding } from '../../core/findings/finding.js'
 
-const CODES = ['missingPermission', 'missingRecord']
+const CODES = ['missingPermission', 'missingRecord', 'testPodNotAllowed']
 
 interface SplitPlan {
   /** The plan without its findings on permissions. */
@@ -12,7 +12,7 @@ interface SplitPlan {
 
 /** A read-only kubeconfig lacks many permissions. They must not bury the findings on the cluster. */
 export function splitOffPermissions(plan: PlanReport): SplitPlan {
-  const { findings = [], refusals, warnings } = plan
+  const { findings, refusals } = plan
   const missing = findings.filter(({ code }) => CODES.includes(code))
   const lacksPermission = missing.some((one) => isRefusal(one) && one.code === 'missingPermission')
   if (!lacksPermission) return { plan, missingPermissions: [] }
@@ -22,7 +22,6 @@ export function splitOffPermissions(plan: PlanReport): SplitPlan {
       ...plan,
       findings: findings.filter((one) => !missing.includes(one)),
       refusals: refusals.filter((one) => !sentences.has(one)),
-      warnings: warnings.filter((one) => !sentences.has(one)),
     },
     missingPermissions: [...new Set(missing.map(withoutUsualRemedy))],
   }

@@ -8,7 +8,7 @@ import { type Progress, sayStep } from '../../core/model/progress.js'
 import { isPastLastNode, headline as sayProgress } from '../../core/monitoring/headline.js'
 import { saySkips, withSharedWaits } from '../../core/monitoring/shared-reasons.js'
 import { sayWaits } from '../../core/monitoring/waits.js'
-import { isCancel } from '../../core/remedies/older-sentences.js'
+import { isCancel } from '../../core/remedies/stored-sentences.js'
 import { paragraphs, table, terminalWidth } from './layout.js'
 
 export function progressText(progress: Progress): string {
@@ -44,9 +44,12 @@ export function headline(progress: Progress): string {
   return sayProgress(progress) + end
 }
 
-/** Older workers do not describe the change. */
 export function changeLine(change: ChangeDescription | undefined): string | false {
-  return change !== undefined && (change.nodes > 0 || change.isUndo === true) && `change: ${sayChange(change)}`
+  return (
+    change !== undefined &&
+    (change.nodes > 0 || change.isUndo === true) &&
+    `${change.drain ? '' : 'change: '}${sayChange(change)}`
+  )
 }
 
 export function waitLines(progress: Progress): string[] {

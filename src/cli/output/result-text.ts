@@ -11,11 +11,11 @@ import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
 import { sayTestedNodes } from '../../core/offer/tested-nodes.js'
 import { hasHarm } from '../../core/outages/application-lines.js'
 import { nextSteps, waysOnOf } from '../../core/remedies/again.js'
-import { repeats } from '../../core/remedies/causes.js'
 import { drainVerdictLines, sayDrained, waysAfterDone } from '../../core/remedies/of-drain.js'
 import { stopOf } from '../../core/remedies/stop.js'
 import { hasFailure, safestWays } from '../../core/remedies/ways-out.js'
 import { counted, sayNames } from '../../core/text/lists.js'
+import { repeats } from '../../core/text/sentences.js'
 import { accountLines } from './account-text.js'
 import { acceptanceLine, besideRollout, changeLines } from './change-text.js'
 import { paragraphs, terminalWidth } from './layout.js'
@@ -71,7 +71,7 @@ function drainedText(result: RolloutResult, drain: DrainAccount, notes: readonly
   return paragraphs(
     [
       `${styleText(isWhole ? 'green' : 'yellow', head)} ${sayCourse(seconds, applications)}`,
-      ...drainVerdictLines(drain),
+      ...drainVerdictLines(drain, { allClear: result.allClear === true }),
     ],
     notes,
     wayLines(waysAfterDone(drain), { reader, columns: terminalWidth() }),

@@ -36,7 +36,10 @@ function sentences(error: unknown, reader: Reader): string {
   const { message, problems } = error
   const details = detailsOfErrors.get(error)
   if (problems.length < 2) return [printableLine(message), ...afterRefusal(details ?? {}, reader)].join('\n  ')
-  return [message.replace(sayProblems(problems), '').trim(), ...problemLines(problems).map((line) => `  ${line}`)]
+  return [
+    message.slice(0, message.length - sayProblems(problems).length).trim(),
+    ...problemLines(problems).map((line) => `  ${line}`),
+  ]
     .map(printableLine)
     .join('\n')
 }

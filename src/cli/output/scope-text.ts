@@ -1,7 +1,7 @@
 import type { PlanReport } from '../../api/activities.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 
-/** Older workers report no scope. An account names the nodes in no pool itself. */
+/** An account names the nodes in no pool itself. */
 export function scopeLines({ scope, account }: Pick<PlanReport, 'scope' | 'account'>): string[] {
   if (scope === undefined) return []
   const { count, names } = scope.outside

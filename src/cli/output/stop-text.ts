@@ -3,7 +3,7 @@ import { ANY_NODEROLL_USER, noderollCommand, type Reader } from '../../core/find
 import { adviceOf, type Remedy } from '../../core/findings/remedy.js'
 import type { FailedPod } from '../../core/model/applications.js'
 import type { Stop } from '../../core/remedies/stop.js'
-import { shortLabel, shownWays } from '../../core/remedies/ways-out.js'
+import { shownWays } from '../../core/remedies/ways-out.js'
 import { logCommand } from '../../core/rescue/log-command.js'
 import { paragraphs, wrap } from './layout.js'
 
@@ -54,7 +54,7 @@ export function stopHead(title: string, { down, now, parts }: Stop, { columns, v
 
 export function wayLines(ways: readonly Remedy[], view: StopView): string[] {
   return adviceOf(ways, view.reader ?? ANY_NODEROLL_USER).flatMap(({ text, commands }, at) => {
-    const [label, [command, ...further]] = [!view.verbose && shortLabel(ways[at] as Remedy), commands]
+    const [label, [command, ...further]] = [!view.verbose && ways[at]?.label, commands]
     if (label && further.length > 0) return [`${label}:`, ...commands.map((one) => `  ${one}`)]
     return label && command ? labelled(label, command, view) : [text, ...commands.map((one) => `  ${one}`)]
   })

@@ -2,8 +2,10 @@ import { type Command, InvalidArgumentError } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { addKubeconfigOptions } from '../input/kubeconfig-target.js'
 import { type RolloutOptions, workflowIdOption } from '../input/options.js'
-import { addClusterArgument, clusterOf, type FileOption } from '../input/spec-argument.js'
+import { addClusterArgument, type FileOption, readAnySubject } from '../input/spec-argument.js'
 import { connected } from '../session/connected.js'
+import { ownRollout } from '../session/own-rollout.js'
+import { shown } from '../session/shown-rollout.js'
 import { reportHtml } from './html.js'
 import { reportMarkdown } from './markdown.js'
 
@@ -22,15 +24,17 @@ export function addReport(program: Command): void {
       const options = command.optsWithGlobals<ReportOptions>()
       if (options.html && options.output !== 'text')
         throw new NoderollError('usage', `--html and --output ${options.output} are two formats; use only one of them`)
-      const cluster = await clusterOf(argument, options)
-      await connected(options, async ({ noderoll, client, output }) => {
+      const asked = await readAnySubject(argument, options)
+      const cluster = typeof asked === 'string' ? asked : asked.cluster
+      await connected(options, async (session) => {
+        const { noderoll, client, output } = session
         const { findRun } = await import('../../client/find-run.js')
         const isShort = options.runId !== undefined && !options.runId.includes('-')
         const { workflowId, runId } = isShort ? await findRun(client, cluster, options.runId ?? '') : options
         const rollout = runId
           ? noderoll.rollout(cluster, workflowId, runId)
-          : await noderoll.findRollout(cluster, workflowId)
-        const report = await rollout.report()
+          : await ownRollout(session, asked, workflowId)
+        const report = await (await shown(session, rollout)).report()
         // `output` would wrap long lines in a terminal, which breaks the tables.
         if (options.output === 'text')
           process.stdout.write((options.html ? reportHtml : reportMarkdown)(report, options.knownSpec))

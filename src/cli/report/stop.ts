@@ -14,7 +14,7 @@ export interface ReportedStop {
   readonly details: readonly string[]
 }
 
-/** True if the stop says which nodes have changed. An older worker, or a failed cleanup, cannot. */
+/** True if the stop says which nodes have changed. After a failed cleanup, it cannot. */
 export function namesNodes({ outcome, account, drain }: RolloutReport): boolean {
   return (outcome === 'failed' || outcome === 'cancelled') && (account?.soFar ?? drain) !== undefined
 }

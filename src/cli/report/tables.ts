@@ -1,7 +1,6 @@
 import type { AccountReason } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
-import { repeats } from '../../core/remedies/causes.js'
 import { drainVerdictLines } from '../../core/remedies/of-drain.js'
 import {
   type Period,
@@ -11,6 +10,7 @@ import {
   secondsOf,
 } from '../../core/report/report.js'
 import { counted } from '../../core/text/lists.js'
+import { repeats } from '../../core/text/sentences.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { KnownSpec } from '../output/known-spec.js'
 import { namesNodes } from './stop.js'

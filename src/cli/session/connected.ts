@@ -15,6 +15,8 @@ export interface Session {
   readonly output: Output
 }
 
+const said = new Set<string>()
+
 type Act<T> = (session: Session) => Promise<T>
 
 /** Runs a command on the configured Temporal, or on the local server of `noderoll run`. */
@@ -34,14 +36,14 @@ export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): P
 }
 
 export async function lacksServer(options: GlobalOptions): Promise<boolean> {
-  return (await import('../../local/shared-server.js')).hasNoServer(await settingsOf(options))
+  return (await import('../../local/which-server.js')).hasNoServer(await settingsOf(options))
 }
 
 /** True if the command must bring its own worker. */
 export async function isLocal(options: GlobalOptions): Promise<boolean> {
   if (options.local) return true
   const [{ prefersLocalServer }, { stateFolder }] = await Promise.all([
-    import('../../local/shared-server.js'),
+    import('../../local/which-server.js'),
     import('../../local/state-folder.js'),
   ])
   return prefersLocalServer(await settingsOf(options), stateFolder(process.env))
@@ -51,10 +53,11 @@ export async function connectedLocally<T>(
   options: GlobalOptions,
   act: (session: LocalSession) => Promise<T>,
   needsWorker: Configured['needsWorker'] = 'yes',
+  meanwhile?: Configured['meanwhile'],
 ): Promise<T> {
   const { withLocalSession } = await import('./local-session.js')
   return withLocalSession(
-    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, needsWorker },
+    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, needsWorker, meanwhile },
     act,
   )
 }
@@ -66,6 +69,8 @@ export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>)
       'usage',
       'noderoll sends no sudo password to shared workers; add --local, or remove the option',
     )
+  if ('as' in options)
+    throw new NoderollError('usage', 'shared workers have their own login; add --local, or remove --as')
   // Load Temporal's SDK only for commands that need it. Otherwise `--help` would become slow.
   const [{ settings, output }, { connectClient }, { NoderollClient }] = await Promise.all([
     configure(options, 'standing'),
@@ -82,7 +87,7 @@ export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>)
   }
 }
 
-async function configure(
+export async function configure(
   options: GlobalOptions,
   workers: 'own' | 'standing',
 ): Promise<Pick<Session, 'settings' | 'output'>> {
@@ -91,7 +96,8 @@ async function configure(
   // A command that brings its own server needs no environment. With one, it would look for another server.
   const { unusedFile, notes } = settings
   for (const note of workers === 'own' ? notes.filter((one) => one !== unusedFile) : notes)
-    output.note(`noderoll: ${note}`)
+    if (!said.has(note)) output.note(`noderoll: ${note}`)
+  for (const note of notes) said.add(note)
   return { settings, output }
 }
 

@@ -6,7 +6,8 @@ export class Interrupted extends Error {}
 /** Keeps the process alive after a signal, so that it can stop its rollout, its workers and its server. */
 export class Interrupts {
   readonly #stop = new AbortController()
-  #onSignal = (): void => this.fail(new Interrupted())
+  readonly #interrupt = (): void => this.fail(new Interrupted())
+  #onSignal = this.#interrupt
 
   constructor() {
     for (const signal of SIGNALS) process.on(signal, () => this.#onSignal())
@@ -33,5 +34,10 @@ export class Interrupts {
   divert(onSignal: () => void): void {
     this.#stop.signal.throwIfAborted()
     this.#onSignal = onSignal
+  }
+
+  /** A signal ends the command again. */
+  restore(): void {
+    this.#onSignal = this.#interrupt
   }
 }

@@ -3,9 +3,12 @@ import type { Client } from '@temporalio/client'
 import { connectClient } from '../../client/connect.js'
 import type { ConnectionSettings, Sources } from '../../client/connection-settings.js'
 import { LocalClient } from '../../local/local-client.js'
-import { isTemporalConfigured, settingsFor, withSharedServer } from '../../local/shared-server.js'
+import type { CommandContext } from '../../local/own-rights.js'
+import { settingsFor, withSharedServer } from '../../local/shared-server.js'
+import { Signatures } from '../../local/signatures.js'
 import { makeStatePrivate, stateFolder } from '../../local/state-folder.js'
 import { temporalProgram } from '../../local/temporal-program.js'
+import { isTemporalConfigured } from '../../local/which-server.js'
 import { agrees } from '../input/agree.js'
 import type { GlobalOptions } from '../input/options.js'
 import { readSudoPassword } from '../input/sudo-password.js'
@@ -20,6 +23,7 @@ export interface LocalSession {
   readonly interrupts: Interrupts
   /** True if Temporal and its Web UI end with the command. */
   readonly hasOwnServer: boolean
+  readonly folder: string
 }
 
 export interface Configured {
@@ -30,6 +34,8 @@ export interface Configured {
   /** True for a command that only reads, before the first `run`. */
   readonly onlyReads?: true
   readonly needsWorker: 'yes' | 'perhaps'
+  /** Called if the local server must start. */
+  readonly meanwhile?: ((context: CommandContext) => void) | undefined
 }
 
 /** Runs a command with its own workers. If no Temporal is configured, uses the local server. */
@@ -51,6 +57,7 @@ export async function withLocalSession<T>(
   // server may be away only for a moment, and `cancel` must then report this.
   const serverFolder = configured.onlyReads ? join(folder, 'before-first-run') : folder
   const meanwhile = (): void => {
+    configured.meanwhile?.({ settings: configured.settings, sources, sudoPassword, note })
     // The first use of the worker imports it again, and reports an error.
     if (configured.needsWorker === 'yes') import('../../local/own-workers.js').catch(() => undefined)
   }
@@ -59,19 +66,23 @@ export async function withLocalSession<T>(
   )
 
   async function connectTo(settings: ConnectionSettings): Promise<T> {
-    const client = await connectClient(settings)
+    const hasOwnServer = !isTemporalConfigured(configured.settings)
+    const signatures = hasOwnServer ? new Signatures(folder) : undefined
+    const client = await connectClient(settings, signatures?.signing)
     const noderoll = new LocalClient({
       client,
       settings,
       sources,
       folder,
       sudoPassword,
+      signatures,
       note,
       fail: (error) => interrupts.fail(error),
     })
-    const hasOwnServer = !isTemporalConfigured(configured.settings)
     try {
-      return await interrupts.during(() => act({ noderoll, client, settings, output, interrupts, hasOwnServer }))
+      return await interrupts.during(() =>
+        act({ noderoll, client, settings, output, interrupts, hasOwnServer, folder }),
+      )
     } finally {
       await noderoll.close()
       await client.connection.close()

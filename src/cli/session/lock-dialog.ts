@@ -5,7 +5,7 @@ import type { PlanReport } from '../../api/activities.js'
 import { checkRollout } from '../../client/check-request.js'
 import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
-import { sayLastSign, sayOwner, sayTakeover, type Takeover } from '../../core/cluster/lock.js'
+import { type Lock, sayLastSign, sayOwner, sayTakeover, type Takeover } from '../../core/cluster/lock.js'
 import { parseHolder, sayHolder } from '../../core/model/holder.js'
 import { takeoverWaits } from '../../core/tasks/takeover-wait.js'
 import type { Unfinished } from '../../local/local-client.js'
@@ -35,6 +35,8 @@ export class LockDialog {
     this.#lock = new RunLock(kubernetes, { user: user ?? 'an unknown user', computer: hostname(), change: '' })
     session.noderoll.useLock(this.#lock)
   }
+
+  readonly read = (): Promise<Lock | null> => this.#lock.read()
 
   /** Returns the rollout that this command can continue. Ends one that another computer has taken over since. */
   async unfinished(): Promise<Unfinished | null> {

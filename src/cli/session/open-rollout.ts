@@ -59,8 +59,7 @@ export async function holderNow(session: Session, status: ClusterStatus): Promis
     if (interruption !== null) return { interruption }
     return { progress: await session.noderoll.rollout(cluster, workflowId, firstRunId).progress() }
   } catch (error) {
-    // An older worker does not report whether this Temporal server knows the holder.
-    if (status.holderState) session.output.note(`noderoll: the progress is unknown: ${(error as Error).message}`)
+    session.output.note(`noderoll: the progress is unknown: ${(error as Error).message}`)
     return {}
   }
 }

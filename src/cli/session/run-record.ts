@@ -1,5 +1,6 @@
 import type { PlanReport } from '../../api/activities.js'
 import { NoderollError } from '../../client/noderoll-error.js'
+import { sentencesOf } from '../../core/findings/lists.js'
 import type { RolloutReport } from '../../core/report/report.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import type { GlobalOptions } from '../input/options.js'
@@ -13,7 +14,7 @@ const NOT_ENDED =
   'noderoll run has not ended yet, or it was killed. For the state of the nodes, run: noderoll status --file SPEC'
 const OUTCOMES: Readonly<Partial<Record<ExitCode, RolloutReport['outcome']>>> = {
   [EXIT.done]: 'done',
-  [EXIT.incomplete]: 'done',
+  [EXIT.incomplete]: 'incomplete',
   [EXIT.cancelled]: 'cancelled',
   [EXIT.interrupted]: 'cancelled',
 }
@@ -112,7 +113,7 @@ export class RunRecord {
       start: this.#start,
       end: new Date().toISOString(),
       error,
-      warnings: plan?.warnings ?? [],
+      warnings: plan ? sentencesOf(plan, 'warning') : [],
       nodes: [],
       steps: [],
       holds: [],

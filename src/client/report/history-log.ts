@@ -2,9 +2,11 @@ import type { WorkflowHandle } from '@temporalio/client'
 import type { LoadedDataConverter, Payload } from '@temporalio/common'
 import type { PlanReport } from '../../api/activities.js'
 import type { RolloutResult } from '../../api/results.js'
+import { KINDS } from '../../core/description/describe.js'
+import { withHarm } from '../../core/findings/effects.js'
 import { isRefusal, sayFinding } from '../../core/findings/finding.js'
-import { type BatchNode, batchNodeName } from '../../core/model/batch.js'
-import type { ChangeDescription } from '../../core/model/description.js'
+import { type BatchNode, batchNodeName, leftToRoll } from '../../core/model/batch.js'
+import type { Progress } from '../../core/model/progress.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { stopOfCancel } from '../../core/monitoring/end-story.js'
 import { nextSteps } from '../../core/remedies/again.js'
@@ -14,13 +16,12 @@ import { type Cleanup, wholeCluster } from '../../core/report/whole-cluster.js'
 import type { SamePackages } from '../../core/tasks/effect.js'
 import { sayReasons } from '../../core/text/lists.js'
 import { asResult } from '../temporal-error.js'
+import { type StoredPlan, todaysName, todaysPlan, todaysSteps } from './older-history.js'
 
 export type HistoryEvent = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>[number]
 type Open<T> = { -readonly [K in keyof T]: T[K] }
 type Payloads = { readonly payloads?: readonly Payload[] | null } | null | undefined
 type Converter = Pick<LoadedDataConverter, 'payloadCodecs' | 'payloadConverter'>
-
-const PLANS: readonly string[] = ['readPlan', 'readTaskPlan']
 
 /** The fields in which activities name their nodes. */
 interface StepInput {
@@ -42,8 +43,7 @@ export class HistoryLog {
   readonly #commands: ReportedCommand[] = []
   readonly #updates = new Map<string, ReportedCommand>()
   readonly #nodesByName = new Map<string | undefined, BatchNode>()
-  #change: ChangeDescription | undefined
-  #dataLoss: readonly string[] | undefined
+  #plan: StoredPlan | undefined
   #earlier: readonly SamePackages[] = []
   #cleanup: Cleanup | undefined
   #isUndo = false
@@ -70,10 +70,37 @@ export class HistoryLog {
     }
   }
 
+  get plan(): PlanReport | null {
+    const [node] = this.#nodesByName.values()
+    return this.#plan ? todaysPlan(this.#plan, KINDS[node?.strategy ?? 'restart']) : null
+  }
+
+  /** What the query `progress` would answer, as far as the history has it. */
+  progress(cluster: string): Progress {
+    const {
+      outcome,
+      pools = [],
+      done = { count: 0, names: [] },
+      skipped = [],
+      warnings = [],
+      lastError,
+    } = this.#result ?? {}
+    const [isOpen, change] = [this.#outcome === 'running', this.plan?.change]
+    return {
+      ...{ cluster, pools, done, skipped, notes: warnings, ...(change && { change }) },
+      phase: isOpen ? 'waiting' : 'ended',
+      ...(!isOpen && { outcome: outcome ?? (this.#outcome === 'cancelled' ? 'cancelled' : 'failed') }),
+      ...{ paused: false, cancelRequested: 'no', batch: null, nodes: [], toGo: leftToRoll(pools), expectedEnd: null },
+      waitsFor: isOpen ? ['a worker of this version, which finishes the nodes in progress'] : [],
+      startedAt: this.#start,
+      lastError: lastError ?? this.#error,
+    }
+  }
+
   summary(now: string): Omit<RolloutReport, 'cluster' | 'workflowId' | 'runIds' | 'isComplete'> {
     const isRunning = this.#outcome === 'running'
     const end = isRunning && now > this.#at ? now : this.#at
-    const steps = this.#steps.map((step) => ({ ...step, end: step.end || end }))
+    const steps = this.#steps.flatMap((step) => todaysSteps({ ...step, end: step.end || end }))
     const {
       warnings = [],
       skipped = [],
@@ -83,14 +110,15 @@ export class HistoryLog {
       drain,
       applications,
     } = this.#result ?? {}
-    const change = this.#result?.change ?? this.#change
+    const change = this.#result?.change ?? this.#plan?.change
+    const dataLoss = withHarm(this.#plan?.findings ?? [], 'data').filter((one) => !isRefusal(one))
     return {
       ...(change && { change }),
       ...(account && { account }),
       ...(drain && { drain }),
       ...(applications && { applications }),
       ...(this.#result?.changedNodes && { changedNodes: this.#result.changedNodes }),
-      ...(this.#dataLoss?.length && { plannedDataLoss: this.#dataLoss }),
+      ...(dataLoss.length > 0 && { plannedDataLoss: dataLoss.map(sayFinding) }),
       outcome: this.#outcome,
       start: this.#start,
       end,
@@ -119,7 +147,7 @@ export class HistoryLog {
       const input = (await this.#first<StepInput>(scheduled.input)) ?? {}
       this.#isUndo ||= input.spec?.job?.undo === 'own'
       const step: Open<RecordedStep> = {
-        activity: scheduled.activityType?.name ?? '',
+        activity: todaysName(scheduled.activityType?.name ?? ''),
         nodes: this.#nodesIn(input),
         isSpare: input.peers !== undefined,
         isUndo: this.#isUndo,
@@ -147,7 +175,7 @@ export class HistoryLog {
     this.#running.delete(id)
     step.end = this.#at
     step.outcome = completed ? 'done' : 'cancelled'
-    if (completed && PLANS.includes(step.activity) && !step.isUndo) this.#addPlan(await this.#first(completed.result))
+    if (completed && step.activity === 'readPlan' && !step.isUndo) this.#plan ??= await this.#first(completed.result)
     if (completed && step.activity === 'takeLease') this.#addTakeover(await this.#first(completed.result))
     if (completed && step.activity === 'prepareTask')
       this.#earlier = (await this.#first<{ earlier?: SamePackages[] }>(completed.result))?.earlier ?? []
@@ -165,11 +193,6 @@ export class HistoryLog {
       step.outcome = 'failed'
       step.note = (timeoutFailureInfo && cause?.message) || message || step.note
     }
-  }
-
-  #addPlan({ change, findings = [] }: Partial<PlanReport> = {}): void {
-    this.#change ??= change
-    this.#dataLoss ??= findings.filter((one) => one.code.endsWith('Erased') && !isRefusal(one)).map(sayFinding)
   }
 
   #nodesIn({ node, batch, jobs, nodeName, data }: StepInput): readonly BatchNode[] {
@@ -242,7 +265,7 @@ export class HistoryLog {
     const terminated = event.workflowExecutionTerminatedEventAttributes
     if (completed || failure) {
       this.#result = asResult(await this.#first(completed?.result ?? failure?.applicationFailureInfo?.details))
-      this.#outcome = failure ? 'failed' : (this.#result?.outcome ?? 'done')
+      this.#outcome = failure && this.#result?.outcome !== 'incomplete' ? 'failed' : (this.#result?.outcome ?? 'done')
       this.#error = failure?.message ?? null
     } else if (event.workflowExecutionCanceledEventAttributes) this.#outcome = 'cancelled'
     else if (terminated || event.workflowExecutionTimedOutEventAttributes) {

@@ -9,6 +9,7 @@ import { type Inventory, whyWithoutHost } from '../hosts/inventory.js'
 import { asWholeHosts } from '../hosts/whole-hosts.js'
 import type { Skip } from '../model/batch.js'
 import type { Change } from '../model/change.js'
+import { groupPairs } from '../model/group-by.js'
 import { keyOf, type MachineKey } from '../model/machine-key.js'
 import { isOutOfDate, type Member, type Reach } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
@@ -30,7 +31,7 @@ export interface AccountFacts extends Pick<GoalFacts, 'members' | 'outsiders' | 
 /** The rollout whose nodes are counted. */
 export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
   readonly skipped: readonly Skip[]
-  /** The machines that a task or a reboot has looked at when it began. Missing for older noderoll versions. */
+  /** The machines that a task or a reboot has looked at when it began. */
   readonly considered?: readonly MachineKey[] | undefined
   /** Set at the end of the rollout. The facts then compare only settings, and its open changes know what else is due. */
   readonly endedBy?: string
@@ -38,7 +39,8 @@ export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
   readonly hasStopped?: boolean
 }
 
-type Standing = { readonly group: 'changed' | 'current' } | Pick<AccountReason, 'group' | 'why'>
+type Standing =
+  { readonly group: 'changed' | 'current' } | (Pick<AccountReason, 'group' | 'why'> & { readonly isOfJob?: boolean })
 
 type Counted = Standing & { readonly name: string; readonly isExempt: boolean }
 
@@ -47,6 +49,7 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
   const all = standingsOf(facts, asked)
   const count = (group: Standing['group']): number => all.filter((one) => one.group === group).length
   const missed = all.filter((one) => 'why' in one && !one.isExempt).map(({ name }) => name)
+  const left = all.filter((one) => 'why' in one && one.isOfJob && !one.isExempt).map(({ name }) => name)
   const changes = changesOfJob(facts, asked)
   const isUnfinished = changes.length > 0 && asked?.hasStopped === true
   return {
@@ -57,6 +60,7 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
     notChecked: count('notChecked'),
     reasons: [...reasonsOf('notChecked', all, MOST_NAMES), ...reasonsOf('outOfDate', all, MOST_NAMES)],
     ...(asked?.endedBy !== undefined && { missed: someNodes(missed) }),
+    ...(asked?.endedBy !== undefined && left.length > 0 && { left: someNodes(left) }),
     ...(isUnfinished && { soFar: nodesSoFar(facts.members, changes) }),
   }
 }
@@ -126,16 +130,23 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
     const { host } = roles[0].machine
     const reached = roles.flatMap(({ machine }) => reaches.flatMap((reach) => reach(machine) ?? []))
     const unfinished = whyUnfinished(subject, reached, changes)
-    if (unfinished !== null) return { group: 'outOfDate', why: unfinished }
+    // An undo selects its machines itself, and leaves out those that the change has not reached.
+    const hasRoleOfJob = (among: readonly Member[]): boolean =>
+      among.some((one) => isRolled(asked?.only, one.pool) && !one.isUnselected) &&
+      (!asked?.job?.undo || skipped.has(name))
+    const isOfJob = hasRoleOfJob(roles)
+    if (unfinished !== null) return { group: 'outOfDate', why: unfinished, isOfJob }
     if (host !== undefined && roles[0].machine.power === 'unknown')
-      return { group: 'notChecked', why: 'the host could not be read' }
+      return { group: 'notChecked', why: 'the host could not be read', isOfJob }
     const due = roles.filter(isDue)
-    if (due.length > 0)
-      return { group: 'outOfDate', why: skipped.get(name) ?? whyLeftOut(due, asked) ?? NOT_CHANGED_YET }
+    if (due.length > 0) {
+      const why = skipped.get(name) ?? whyLeftOut(due, asked) ?? NOT_CHANGED_YET
+      return { group: 'outOfDate', why, isOfJob: hasRoleOfJob(due) }
+    }
     if (roles.some(({ machine, isAccepted }) => (isPlan && isAccepted) || accepted.has(keyOf(machine.id))))
       return { group: subject.node?.marks.failure ? 'outOfDate' : 'notChecked', why: 'its failure was accepted' }
     if (kind === 'settings' && roles.some(hasSmallNode))
-      return { group: 'outOfDate', why: 'the Node is much smaller than its machine' }
+      return { group: 'outOfDate', why: 'the Node is much smaller than its machine', isOfJob }
     // No job can name the machines that it creates.
     if (kind === 'replace' && reached.length > 0) return { group: 'changed' }
     const unasked = asked === null || kind === 'settings' ? null : whyUnasked(subject, facts, asked)
@@ -190,13 +201,9 @@ function whyOutsideOf(facts: AccountFacts, nodes: readonly NodeRecord[]): (node:
 }
 
 function reasonsOf(group: AccountReason['group'], all: readonly Counted[], mostNames: number): AccountReason[] {
-  const namesByReason = new Map<string, string[]>()
-  for (const one of all) {
-    if (one.group !== group || !('why' in one)) continue
-    const names = namesByReason.get(one.why) ?? []
-    names.push(one.name)
-    namesByReason.set(one.why, names)
-  }
+  const namesByReason = groupPairs(
+    all.flatMap((one) => (one.group === group && 'why' in one ? [[one.why, one.name]] : [])),
+  )
   const reasons = [...namesByReason].sort(([, a], [, b]) => b.length - a.length)
   if (reasons.length > MOST_REASONS) {
     const rest = reasons.splice(MOST_REASONS - 1)

@@ -15,10 +15,12 @@ export interface NodeAccount {
   readonly reasons: readonly AccountReason[]
   /**
    * The nodes of the last two groups that no person has skipped, excluded or accepted, with the first 20 names. Only at
-   * the end of a rollout, and missing for older noderoll versions.
+   * the end of a rollout.
    */
   readonly missed?: SomeNodes
-  /** Set while a change is unfinished, except in a plan. Missing for older noderoll versions. */
+  /** Those of `missed` that the job has selected. With any of them, it is incomplete. */
+  readonly left?: SomeNodes
+  /** Set while a change is unfinished, except in a plan. */
   readonly soFar?: NodesSoFar
 }
 

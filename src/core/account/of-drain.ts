@@ -12,13 +12,13 @@ import type { SomeNodes } from '../model/nodes-so-far.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
-import { toEnd } from '../rescue/advice.js'
+import { withoutKind } from '../model/workload-state.js'
 import { bounded, sayNames } from '../text/lists.js'
 import { healthOf, isUnschedulable, type Timing } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { belongsToNode } from '../workloads/room.js'
 import type { Tally } from '../workloads/scope.js'
-import { isDaemonSet, isFinished, withoutKind } from '../workloads/workload.js'
+import { byWorkload, isDaemonSet, isFinished } from '../workloads/workload.js'
 
 /** Returns why a drain is not done, although it has passed its last check. */
 export function lacksOfDrain({ touched, failure }: Change, members: readonly PooledMachine[]): string[] {
@@ -40,9 +40,7 @@ export function failingAmong(ids: readonly WorkloadId[], pods: PodLookup, timing
   const fails = (pod: PodRecord): boolean =>
     pod.nodeName !== null && !pod.terminating && !belongsToNode(pod) && healthOf(pod, timing) === 'failing'
   return bounded(
-    ids.flatMap((workload) =>
-      pods.of(workload).flatMap((pod) => (fails(pod) ? { workload, pod: podName(pod), command: toEnd(pod) } : [])),
-    ),
+    ids.flatMap((workload) => pods.of(workload).flatMap((pod) => (fails(pod) ? { workload, pod: podName(pod) } : []))),
   )
 }
 
@@ -57,12 +55,16 @@ export function accountOfDrain(
   const { selector, to } = drain
   const moved = workloads.flatMap(({ id }) => (isDaemonSet(id) ? [] : id))
   const areProtected = sources.some(drainMarkOf)
-  const emptied = sources.filter(({ name }) => touched.includes(keyOf(name)))
+  // A maintenance has returned its nodes if pods had to move back.
+  const emptied = sources.filter(({ name, unschedulable }) => touched.includes(keyOf(name)) && (to || unschedulable))
   const staying = emptied
     .flatMap(({ name, unschedulable }) => (unschedulable && pods?.on(name)) || [])
     .filter((pod) => !belongsToNode(pod) && !isFinished(pod))
   const known = new Set([null, ...[...sources, ...targets].map(({ name }) => name)])
   const elsewhere = to ? moved.filter((id) => pods?.of(id).some(({ nodeName }) => !known.has(nodeName))) : []
+  const waiting = moved.filter((id) => pods?.of(id).some(isUnschedulable))
+  const stayed = new Set([...waiting, ...byWorkload(staying).keys()])
+  const arrived = moved.filter((id) => !stayed.has(id))
   return {
     ...(selector && { selector }),
     ...(to && { to }),
@@ -71,7 +73,8 @@ export function accountOfDrain(
     cordoned: some(sources.filter(({ unschedulable }) => unschedulable)),
     areProtected,
     movedWorkloads: moved.length,
-    waiting: bounded(moved.filter((id) => pods?.of(id).some(isUnschedulable))),
+    ...(arrived.length > 0 && { moved: bounded(arrived) }),
+    waiting: bounded(waiting),
     ...(staying.length > 0 && { staying: bounded(staying.map(podName)) }),
     ...(elsewhere.length > 0 && { elsewhere: bounded(elsewhere) }),
     ...(again && { command: ['noderoll', ...again] }),
@@ -84,6 +87,7 @@ function wayBack(to: string, policy: DrainPolicy | undefined): string[] {
   return [
     ...['noderoll', 'drain', '-l', to],
     ...(policy?.emptyDir === 'delete' ? ['--delete-emptydir-data'] : []),
+    ...(policy?.mayLoseData ?? []).flatMap((name) => ['--accept-data-loss', name]),
     ...(policy?.runOnce ?? []).flatMap((name) => ['--run-once', name]),
   ]
 }

@@ -1,7 +1,6 @@
 import type { BatchNode } from '../model/batch.js'
 import { DRAIN_POOL } from '../model/node-drain.js'
 import type { GateReading, Harm, Observed, Soak, SteeringState } from '../model/steering-state.js'
-import { PATIENCE_OF_MOVE } from '../rescue/crash-loops.js'
 import { sayStage } from '../steering/stages.js'
 import { sayReasons } from '../text/lists.js'
 import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
@@ -14,8 +13,7 @@ export interface SoakReport {
   /** Set if a crash loop is an outage, so that the soak fails now. */
   readonly crashing?: string
   readonly hasPods: boolean
-  /** Older noderoll versions do not set this field. */
-  readonly observed?: Observed
+  readonly observed: Observed
   readonly restarts?: string | undefined
   /** Set if the changed nodes are empty, and the drain of this node can give them pods. */
   readonly donor?: BatchNode | undefined
@@ -55,7 +53,7 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = (facts, intent) => {
     if (asDonor.kind !== 'yes' || intent === 'cordon') return asDonor
   }
   const isCounting = soak.leftMs > 0 && soak.donors === undefined && soak.arriving === undefined
-  const shown = soak.harmed.filter(({ needsOldNodes }) => !isCounting || needsOldNodes)
+  const shown = isCounting ? [] : soak.harmed
   const open = [...soak.unknown, ...shown.map(({ why }) => why)]
   if (open.length > 0)
     return { kind: 'hold', by: 'soak', why: `the soak of ${stage} is extended: ${sayReasons(open, 3)}`, untilMs: null }
@@ -82,18 +80,7 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
   const overdue = harmed
     .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
     .map(({ why }) => `for more than ${limits.recoverySeconds} s (workloads.timeout), ${why}`)
-  // A pod that has just left its old node may still wait for an autoscaler.
-  const hasLostItsNode = ({ id, needsOldNodes }: Harm): boolean =>
-    needsOldNodes === true && !soak.arriving?.includes(id)
-  const homeless = harmed
-    .filter((one) => hasLostItsNode(one) && nowMs - one.sinceMs >= PATIENCE_OF_MOVE * limits.recoverySeconds * 1000)
-    .map(({ why }) => why)
-  const failures = [
-    ...(seen?.brokenNodes ?? []),
-    ...homeless,
-    ...(seen?.crashing ? [seen.crashing] : overdue),
-    ...gatesWith('fail'),
-  ]
+  const failures = [...(seen?.brokenNodes ?? []), ...(seen?.crashing ? [seen.crashing] : overdue), ...gatesWith('fail')]
   const isCalm = unknown.length + harmed.length + failures.length === 0
   const donors = donorsAfter(soak, seen, isCalm)
   const observed = (seen?.observed?.pods ?? -1) >= (soak.observed?.pods ?? 0) ? seen?.observed : soak.observed

@@ -1,6 +1,8 @@
-import { attention, type Finding, warning } from '../findings/finding.js'
+import { attention, type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
+import { risky } from '../findings/remedy.js'
+import { groupBy } from '../model/group-by.js'
 import type { Size } from '../model/machine.js'
-import { counted, sayNames } from '../text/lists.js'
+import { bounded, counted, sayNames } from '../text/lists.js'
 import { type Resize, shrinks } from './resize.js'
 
 /** With less, the unit is probably wrong. */
@@ -8,12 +10,27 @@ const LEAST_MEMORY_MIB = 512
 
 /** Names each node that loses CPUs or memory. It is a warning only if the spec may not mean that. */
 export function smallerNodes(resizes: readonly Resize[]): Finding[] {
-  const alike = new Map<string, Resize[]>()
-  for (const resize of resizes) {
-    const key = `${resize.pool} ${say(resize.from)} ${resize.to.offering}`
-    alike.set(key, [...(alike.get(key) ?? []), resize])
-  }
+  const alike = groupBy(resizes, ({ pool, from, to }) => `${pool} ${say(from)} ${to.offering}`)
   return [...alike.values()].flatMap(findingOf)
+}
+
+/** `resizes` are of one pool. */
+export function unaskedShrinking(resizes: readonly Resize[]): Finding {
+  const nodes = resizes.map(({ node }) => node.name)
+  const [names, sizes] = [sayNames(nodes), resizes.slice(0, 1).map(({ from, to }) => `${say(from)} → ${say(to)}`)]
+  const reason = `${names} would become smaller (${sizes.join()}), but this spec does not shrink all of pool ${resizes[0]?.pool}`
+  return withRemedies(refusal('smallerNodes', names, reason), [
+    {
+      kind: 'skip',
+      text: `to keep that size, add --skip-node ${bounded(nodes).join()}`,
+      spec: { skipNodes: bounded(nodes) },
+    },
+    risky('accept', {
+      text: `add --node ${bounded(nodes).join()}`,
+      spec: { nodes: bounded(nodes) },
+      risk: 'its pods may no longer fit',
+    }),
+  ])
 }
 
 function findingOf(alike: readonly Resize[]): Finding[] {

@@ -19,7 +19,7 @@ export function withProgressAt(change: Change, at: string): Change {
   return { ...change, progress: { at, machines: countReached(change) } }
 }
 
-/** Returns when a rollout has last worked on the change, with or without progress. Version 0.4.0 did not store `workedAt`. */
+/** Returns when a rollout has last worked on the change, with or without progress. */
 export function lastWorkOf({ workedAt, since, provenAt, failure, approvals }: Change): string {
   return latest(since, [workedAt, provenAt, failure?.at, ...approvals.map(({ at }) => at)])
 }

@@ -24,13 +24,13 @@ export interface OpenChange {
   readonly remaining?: number
   /** What it needs before it is closed, as sentences. */
   readonly lacks: readonly string[]
-  /** `lacks` without its remaining nodes and their usual checks. Missing for older noderoll versions. */
+  /** `lacks` without its remaining nodes and their usual checks. */
   readonly otherLacks?: readonly string[]
   /** True if `noderoll undo` has settings to return to. */
   readonly canUndo: boolean
   /** `noderoll accept` needs the id. */
   readonly failure?: Pick<ChangeFailure, 'id' | 'type' | 'message' | 'at' | 'hosts' | 'unlistedHosts'>
-  /** Set if pods have failed on its nodes. Missing for older noderoll versions. */
+  /** Set if pods have failed on its nodes. */
   readonly hasFailedPods?: true
   readonly accepted?: readonly Acceptance[]
   /** The command that continues it. The operator fills in `SPEC`. Missing if it is unknown. */

@@ -4,14 +4,19 @@ import { rolesIn } from '../cluster/drain-roles.js'
 import type { VolumeRecord } from '../drain/volumes.js'
 import type { Finding } from '../findings/finding.js'
 import { claimVerdict, endsWith, lostClaims } from '../forecast/deleted-claims.js'
+import { nodesDuring } from '../forecast/future-nodes.js'
 import { refusedPods } from '../forecast/impact.js'
 import type { ImpactFacts } from '../forecast/impact-facts.js'
-import { deschedulerFindings, doubtsInPlan, type PodTemplate } from '../forecast/move-doubts.js'
-import { homelessFindings } from '../forecast/other-places.js'
+import { SAME_SIZE } from '../forecast/impact-facts.js'
+import { deschedulerFindings, doubtInPlan, knownDoubts } from '../forecast/move-doubts.js'
+import { homelessRefusals, thirdPool } from '../forecast/other-places.js'
+import { tryDrains } from '../forecast/trial.js'
 import { selectionRefusals } from '../goals/drain.js'
-import { isMove, type NodeDrain } from '../model/node-drain.js'
-import { inDrainOptions } from '../remedies/drain-words.js'
-import { ListedPods } from '../workloads/pod-lookup.js'
+import type { NodeDrain } from '../model/node-drain.js'
+import type { PodTemplate } from '../model/pod-template.js'
+import { inDrainOptions } from '../text/drain-options.js'
+import { withoutPauses } from '../time/pausable.js'
+import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
 import type { CheckFinding, CheckMove, MoveFinding, Resource } from './report.js'
 
 export interface MoveReads {
@@ -27,18 +32,21 @@ export function stopsDrain({ level, code }: Finding): boolean {
 }
 
 /** `facts` has the nodes as they are now. */
-export function beforeCordon(drain: NodeDrain, facts: ImpactFacts): Finding[] {
+export function beforeCordon(drain: NodeDrain, facts: ImpactFacts): { findings: Finding[]; after: PodLookup } {
   const roles = rolesIn(facts.nodes, drain)
-  const drains = new Map([...facts.drains].filter(([name]) => roles.sources.some((node) => node.name === name)))
+  const drains = new Map(roles.sources.map(({ name }) => [name, SAME_SIZE]))
+  const during = { ...facts, drain, drains, nodes: nodesDuring(drain, facts.nodes) }
+  const trial = withoutPauses(tryDrains(during))
   const own = facts.pods.filter(({ nodeName }) => drains.has(nodeName ?? ''))
-  const lacksNewNodes = isMove(drain) && roles.targets.length === 0 && drain.withoutRoom === undefined
   const claims = lostClaims(facts.deletedClaims ?? [], facts.pods, endsWith(drains, facts.policy))
-  return [
+  const findings = [
     ...selectionRefusals(drain, roles.sources, roles.targets),
     ...claims.map((one) => claimVerdict(one, undefined)),
-    ...(lacksNewNodes ? [] : homelessFindings({ ...facts, ...roles, drain })),
+    ...homelessRefusals(during, trial),
+    ...thirdPool(during),
     ...refusedPods(own, facts.policy, facts),
   ]
+  return { findings, after: trial.after }
 }
 
 export function forecastMove(
@@ -48,12 +56,19 @@ export function forecastMove(
   denied: ReadonlySet<Resource>,
 ): CheckMove {
   const roles = rolesIn(facts.nodes, drain)
-  const doubts = doubtsInPlan({ ...facts, ...roles, ...reads, pods: new ListedPods(facts.pods) })
-  const first = beforeCordon(drain, facts)
+  const { findings: first, after } = beforeCordon(drain, facts)
+  const { doubts, ignored } = knownDoubts({
+    ...facts,
+    ...roles,
+    ...reads,
+    drain,
+    after,
+    pods: new ListedPods(facts.pods),
+  })
   const findings = [
     ...first.filter(stopsDrain).map(as('refusal')),
     ...deschedulerFindings(reads.templates).map(as('failure')),
-    ...doubts.map(as('doubt')),
+    ...doubts.map((one) => ({ ...as('doubt')(doubtInPlan(one)), summary: one.why })),
     ...first.filter((one) => !stopsDrain(one)).map(as('note')),
   ]
   const isUnknown = CAN_HIDE_FAILURE.some((one) => denied.has(one))
@@ -62,15 +77,17 @@ export function forecastMove(
     newNodes: roles.targets.map(({ name }) => name),
     wouldFail: findings.some(({ level }) => level === 'refusal' || level === 'failure') || (isUnknown ? null : false),
     findings,
+    ...(ignored && { ignored }),
   }
 }
 
 function as(level: MoveFinding['level']): (finding: Finding) => MoveFinding {
-  return ({ code, subject, reason, remedy, remedies }) => ({
+  return ({ code, subject, reason, summary, remedy, remedies }) => ({
     level,
     code,
     subject,
     reason: inDrainOptions(reason),
+    ...(summary && code === 'podStranded' && { summary: summary.reason }),
     remedy: remedy && inDrainOptions(remedy),
     ...(remedies && { remedies: remedies.map((one) => ({ ...one, text: inDrainOptions(one.text) })) }),
   })

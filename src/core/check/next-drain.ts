@@ -1,5 +1,5 @@
-import { podVerdict } from '../drain/filters.js'
 import type { ImpactFacts } from '../forecast/impact-facts.js'
+import { dataAtRisk } from '../forecast/lost-files.js'
 import { parseSelector } from '../model/label-selector.js'
 import type { NodeRecord } from '../model/node.js'
 import type { NodeDrain } from '../model/node-drain.js'
@@ -29,17 +29,20 @@ export function nextDrain(
     findings.filter(({ kind, noderoll }) => noderoll === 'stops' || (kind === 'block' && noderoll === 'yes')),
   )
   const harmed = nodesOf(findings.filter(({ code, noderoll }) => code === 'noOtherNode' && noderoll === 'yes'))
-  const strict = { ...facts.policy, emptyDir: 'deleteScratch', barePods: 'evict' } as const
-  const erases = ({ name }: NodeRecord): boolean =>
-    lookup.on(name).some((pod) => pod.emptyDir && podVerdict(pod, strict, facts).kind === 'refuse')
+  const { isUnavoidable: _, ...policy } = facts.policy
+  const atRisk = (nodes: readonly NodeRecord[]): string[] => [
+    ...dataAtRisk({ ...facts, policy, pods: nodes.flatMap(({ name }) => lookup.on(name)) }).keys(),
+  ]
+  const erases = (node: NodeRecord): boolean => atRisk([node]).length > 0
   const toDrain = (drain: NodeDrain, nodes: readonly NodeRecord[]): NextDrain => ({
     arguments: [
       ...(drain.names ?? ['-l', drain.selector ?? '']),
       ...(drain.to === undefined ? [] : ['--to', drain.to]),
       ...(drain.withoutRoom === 'autoscaler' ? ['--autoscaler'] : []),
-      ...(nodes.some(erases) ? ['--delete-emptydir-data'] : []),
+      ...(drain.ignore ?? []).flatMap((name) => ['--ignore', name]),
+      ...atRisk(nodes).flatMap((name) => ['--accept-data-loss', name]),
     ],
-    needsFix: nodes.some(({ name }) => blocked.has(name)) || beforeCordon(drain, facts).some(stopsDrain),
+    needsFix: nodes.some(({ name }) => blocked.has(name)) || beforeCordon(drain, facts).findings.some(stopsDrain),
   })
   if (asked.names || parseSelector(asked.selector ?? '')) return toDrain(asked, chosen)
 

@@ -1,12 +1,14 @@
 import type { Cause } from '../findings/finding.js'
+import { ofRule } from '../forecast/no-node.js'
 import { type PodRecord, podName } from '../model/pods.js'
+import { capitalized } from '../text/sentences.js'
 import { allowsNode, avoids, isAllowedOn, mayFit, roomOn, sayResources } from '../workloads/room.js'
 import type { TwoDrains } from './two-drains.js'
 
 /** Explains why the trial of the drains has left this pod without a node. */
 export function whyNoOtherNode(
   pod: PodRecord,
-  { plain: { nodes }, lookup }: TwoDrains,
+  { plain: { nodes }, lookup, trial }: TwoDrains,
 ): Cause & { readonly remedy: string } {
   const others = nodes.filter((node) => node.name !== pod.nodeName && node.ready === 'ready' && !node.unschedulable)
   if (others.length === 0) return { reason: 'no other node takes pods', remedy: 'Add or uncordon a node' }
@@ -17,6 +19,8 @@ export function whyNoOtherNode(
       reason: 'its node selector, affinity, tolerations or operating system rule out all other nodes',
       remedy: 'Add a node that suits it, or relax those rules',
     }
+  const broken = ofRule(pod, trial.broken.get(pod.uid))
+  if (broken) return { reason: `no other node suits it, because of ${broken.why}`, remedy: capitalized(broken.fix) }
   const isExclusive = pod.avoids.length > 0 || pod.hostPorts !== undefined
   if (isExclusive && others.some((node) => mayFit(pod, roomOn(node, []))))
     return {

@@ -1,7 +1,8 @@
 import { selectsPod } from '../drain/disruption-budgets.js'
 import { type PodRecord, podName } from '../model/pods.js'
+import { withoutKind } from '../model/workload-state.js'
 import { matchesPattern } from '../text/pattern.js'
-import { partsOf, withoutKind, workloadOf } from '../workloads/workload.js'
+import { partsOf, workloadOf } from '../workloads/workload.js'
 import type { CheckFinding, CheckReport } from './report.js'
 import type { TwoDrains } from './two-drains.js'
 

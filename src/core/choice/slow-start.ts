@@ -1,3 +1,5 @@
+import type { Job } from '../model/spec.js'
+import { wordsFor } from '../text/job-words.js'
 import { counted, sayNames } from '../text/lists.js'
 
 /** How far the slow start of one pool has come (docs/adr/0019). The limits of the pool apply as well. */
@@ -25,10 +27,12 @@ export function afterNode(before: SlowStart, trial: Trial): SlowStart {
   return before.hasRunPods && hadRoom ? { ...before, slots: before.slots + 1 } : before
 }
 
-export function saySlowStart({ slots, hasRunPods, withoutRoom }: SlowStart): string {
+export function saySlowStart({ slots, hasRunPods, withoutRoom }: SlowStart, job?: Job): string {
   const pace = `slow start: ${counted(slots, 'node')} at a time`
   if (withoutRoom.length > 0) return `${pace}, because evicted pods found no room: ${sayNames(withoutRoom, 2)}`
-  return hasRunPods ? `${pace}, and one more for each finished node` : `${pace}, until a changed node has run pods`
+  return hasRunPods
+    ? `${pace}, and one more for each finished node`
+    : `${pace}, until a ${wordsFor(job).changed} node has run pods`
 }
 
 /**

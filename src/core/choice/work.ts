@@ -34,7 +34,7 @@ export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStop
   readonly goLast: readonly string[]
   readonly byPods?: PodOrder
   readonly tolerateUnready?: number
-  /** Nodes that are being rolled now. Missing if an older noderoll version started the rollout. */
+  /** Nodes that are being rolled now. Missing in a plan. */
   readonly running?: readonly RunningNode[]
   /** Ids of machines that must wait because of a disruption budget. */
   readonly postponed?: ReadonlySet<string>

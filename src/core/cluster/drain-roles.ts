@@ -18,12 +18,14 @@ export function rolesIn(
   drain: NodeDrain,
   due?: Readonly<Record<MachineKey, string>>,
 ): DrainRoles {
-  const isAsked = (node: NodeRecord): boolean => drain.names?.includes(node.name) ?? matches(drain.selector)(node)
+  const [isSelected, isNew] = [matches(drain.selector), matches(drain.to)]
+  // A selector may match both pools.
+  const isAsked = (node: NodeRecord): boolean => drain.names?.includes(node.name) ?? (isSelected(node) && !isNew(node))
   const isSource = (node: NodeRecord): boolean =>
     due === undefined ? isAsked(node) : keyOf(node.name) in due || (isMove(drain) && isAsked(node))
   return {
     sources: nodes.filter(isSource),
-    targets: nodes.filter(matches(drain.to)).filter((node) => !isSource(node)),
+    targets: nodes.filter((node) => isNew(node) && !isSource(node)),
   }
 }
 

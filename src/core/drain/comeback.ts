@@ -1,6 +1,7 @@
 // Where the pods of a drain can come back. The plan, the choice and the drain all ask here (docs/adr/0029).
 
 import { candidatesAmong } from '../capacity/candidates.js'
+import { type BrokenRule, ClusterRules } from '../capacity/cluster-rules.js'
 import { pack, weightOf } from '../capacity/packing.js'
 import { sureOfRoom } from '../capacity/sure-room.js'
 import type { NodeRecord } from '../model/node.js'
@@ -20,7 +21,12 @@ export type Comeback =
   /** `node` is an estimate. `isSure`: no pod that leaves with it or before it can take its room. */
   | { readonly kind: 'elsewhere'; readonly urgency: Urgency; readonly isSure: boolean; readonly node?: string }
   /** The pod is down until its own node is back. It lacks a node that suits it, or free room on one. */
-  | { readonly kind: 'onlyHere'; readonly urgency: Urgency; readonly lacks: 'node' | 'room' }
+  | {
+      readonly kind: 'onlyHere'
+      readonly urgency: Urgency
+      readonly lacks: 'node' | 'room'
+      readonly broken?: BrokenRule
+    }
 
 export interface Comebacks {
   readonly byUid: ReadonlyMap<string, Comeback>
@@ -32,6 +38,8 @@ export interface Comebacks {
 
 export interface FreeRoom {
   readonly rooms: readonly Room[]
+  /** The nodes that the pods leave. */
+  readonly away: readonly NodeRecord[]
   readonly pods: PodLookup
 }
 
@@ -57,7 +65,7 @@ export function comebacksOf(leaving: readonly PodRecord[], facts: ComebackFacts)
 }
 
 function packedInto(
-  { rooms, pods }: FreeRoom,
+  { rooms, away, pods }: FreeRoom,
   movable: readonly PodRecord[],
   leaving: readonly PodRecord[],
   facts: ComebackFacts,
@@ -77,7 +85,18 @@ function packedInto(
   const rankOf = (pod: PodRecord): number => (begun(pod) ? 0 : URGENCIES.indexOf(urgencyOf(pod)))
   // Small pods go first, so that the room keeps as many workloads up as it can.
   const queue = [...rivals].sort((a, b) => rankOf(a) - rankOf(b) || weightOf(a) - weightOf(b) || inLeavingOrder(a, b))
-  const placed = pack(queue, rooms)
+  const rules = new ClusterRules(
+    rooms.map(({ node }) => node),
+    away,
+    pods,
+  )
+  const placed = pack(queue, rooms, rules)
+  const brokenBy = (pod: PodRecord): { broken: BrokenRule } | undefined => {
+    const [broken, ...more] = roomsFor(pod).flatMap((room) =>
+      mayFit(pod, room) ? [rules.brokenBy(pod, room.node)] : [],
+    )
+    return broken && more.every(Boolean) ? { broken } : undefined
+  }
   const isSureAt = URGENCIES.map((_, rank) =>
     sureOfRoom(
       queue.filter((pod) => rankOf(pod) <= rank),
@@ -88,7 +107,8 @@ function packedInto(
   const answerFor = (pod: PodRecord): Comeback => {
     const [urgency, node, earlier] = [urgencyOf(pod), placed.get(pod), begun(pod)]
     if (earlier !== undefined && (pod.terminating || !isRefused(pod))) return earlier
-    if (node === undefined) return mayBeTied(pod) ? { kind: 'onlyHere', urgency, lacks: 'room' } : MOVES
+    if (node === undefined)
+      return mayBeTied(pod) ? { kind: 'onlyHere', urgency, lacks: 'room', ...brokenBy(pod) } : MOVES
     return { kind: 'elsewhere', urgency, node, isSure: sure.has(pod) || isSureAt[rankOf(pod)]?.(pod) === true }
   }
   const byUid = new Map(movable.map((pod) => [pod.uid, answerFor(pod)]))
@@ -108,7 +128,8 @@ function refusedByScheduler(pods: PodLookup): (pod: PodRecord) => boolean {
 }
 
 export function freeWithout(away: readonly string[], nodes: readonly NodeRecord[], pods: PodLookup): FreeRoom {
-  return { pods, rooms: nodes.filter(({ name }) => !away.includes(name)).map((node) => roomNow(node, pods)) }
+  const isAway = ({ name }: NodeRecord): boolean => away.includes(name)
+  return { pods, away: nodes.filter(isAway), rooms: nodes.flatMap((node) => (isAway(node) ? [] : roomNow(node, pods))) }
 }
 
 export function surelyMoves(comeback: Comeback | undefined): boolean {

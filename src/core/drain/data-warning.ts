@@ -1,4 +1,5 @@
 import type { Remedy } from '../findings/remedy.js'
+import { withRisk } from '../findings/remedy.js'
 import type { PodRecord } from '../model/pods.js'
 import { operatorKind } from './operator-budgets.js'
 
@@ -8,8 +9,6 @@ export function mayHoldData({ claims, controller }: PodRecord): boolean {
 
 /** For a remedy that lets more pods with data stop at once. */
 export function withDataWarning(remedy: Remedy): Remedy {
-  const { kind, text, risk } = remedy
-  if (kind !== 'relax' || risk === undefined) return remedy
-  const worse = `${risk}, and data can be lost`
-  return { ...remedy, text: text.replace(risk, () => worse), risk: worse }
+  const { kind, risk } = remedy
+  return kind === 'relax' && risk !== undefined ? withRisk(remedy, `${risk}, and data can be lost`) : remedy
 }

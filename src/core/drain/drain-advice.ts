@@ -44,6 +44,8 @@ export interface StoppedDrain {
   readonly policy: DrainPolicy
   /** The event of a notice, which sets the time limit. */
   readonly unavoidable: string | undefined
+  /** True in a job that changes no machine. */
+  readonly isOnlyDrain?: boolean
   readonly standings: readonly PodStanding[]
   isTied(pod: PodRecord): boolean
 }
@@ -64,7 +66,7 @@ export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget
     ...(drain.unavoidable
       ? []
       : [
-          ...forEndingPods(pods, drain.policy),
+          ...forEndingPods(pods, drain.policy, drain.isOnlyDrain),
           ...forFailedStops(drain),
           ...forDenials(drain),
           ...forPacedPods(drain),
@@ -121,13 +123,10 @@ function forPacedPods({ standings }: StoppedDrain): Remedy[] {
 /** An eviction would pass such a webhook, but two pods could then write to the volume. */
 function forFailedStops({ standings }: StoppedDrain): Remedy[] {
   const failed = standings.filter(
-    ({ pod, standing }) =>
-      mayStopFirst(pod) && standing.kind === 'later' && /failed calling webhook/.test(standing.why),
+    ({ pod, standing }) => mayStopFirst(pod) && standing.kind === 'later' && standing.isWebhookDown,
   )
   const names = sayNames(failed.flatMap(({ pod }) => workloadOf(pod) ?? []))
-  return failed.length === 0
-    ? []
-    : [{ kind: 'repair', text: `repair that webhook, or scale ${names} to 0 for this rollout` }]
+  return failed.length === 0 ? [] : [{ kind: 'repair', text: `repair that webhook, or scale ${names} to 0 meanwhile` }]
 }
 
 function forDenials({ standings }: StoppedDrain): Remedy[] {
@@ -139,7 +138,13 @@ function forDenials({ standings }: StoppedDrain): Remedy[] {
 function toGoOn(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Remedy[] {
   const isHeld = drain.standings.some(({ standing }) => standing.kind === 'held')
   // If pods are broken, the next node would only meet the same budget.
-  if (!isHeld || drain.policy.onBlocked !== 'stop' || waiting.some(({ unready }) => unready.length > 0)) return []
+  if (
+    !isHeld ||
+    drain.isOnlyDrain ||
+    drain.policy.onBlocked !== 'stop' ||
+    waiting.some(({ unready }) => unready.length > 0)
+  )
+    return []
   // Never advise `force`: it applies to all budgets, also to one that protects data on a later node.
   const text = 'set drain.onBlocked to quarantine, so that the other nodes go first'
   return [risky('relax', { text, risk: 'this node stays cordoned and unchanged' })]

@@ -47,7 +47,7 @@ export function whyDrainIsRefused(left: PodsLeft, isUnavoidable: boolean): strin
 
 export const FOR_REFUSED_PODS: readonly Remedy[] = [
   { kind: 'repair', text: 'save the local data of these pods, and delete them' },
-  risky('relax', { text: 'change that drain setting', risk: 'each such pod loses its local data, on every node' }),
+  risky('relax', { text: 'let noderoll evict them', risk: 'they lose their local data' }),
 ]
 
 function keptPods({ evict, wait }: PodsLeft, { order, tiedPods, isEarly, isTied, goesLast }: PhaseFacts): PodRecord[] {

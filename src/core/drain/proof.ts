@@ -1,11 +1,14 @@
 // A working pod is not traded for one that has proven nothing (docs/adr/0048).
 
 import { type PodRecord, podName } from '../model/pods.js'
+import { wordsFor } from '../text/job-words.js'
 import { hasJustCrashed, isAtLeast, isServing, type Timing } from '../workloads/pod-health.js'
 import { type ChangedNodes, provenPools } from '../workloads/pool-proof.js'
 import { isFinished } from '../workloads/workload.js'
 
 export interface Proof extends Timing {
+  /** True in a job that only drains nodes. */
+  readonly drain?: boolean
   readonly changed: ChangedNodes
   /** The pool with the changed nodes to which the evicted pods will probably go: that of the drained node, or an earlier one. */
   readonly changedPool: string | undefined
@@ -48,11 +51,11 @@ export function isPromising(pod: PodRecord): boolean {
 
 export function sayUnprovenPod(pod: PodRecord, proof: Proof): string {
   return pod.crash
-    ? `pod ${podName(pod)} on the changed node ${pod.nodeName} has crashed, and must show that it keeps running`
+    ? `pod ${podName(pod)} on the ${wordsFor(proof).changed} node ${pod.nodeName} has crashed, and must show that it keeps running`
     : sayProof(proof)
 }
 
 /** It names no pod, so that all pods which wait for a proof share one line. */
-export function sayProof({ proofSeconds }: Proof): string {
-  return `a new pod on a changed node must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
+export function sayProof({ proofSeconds, drain }: Proof): string {
+  return `a new pod on a ${wordsFor({ drain }).changed} node must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
 }

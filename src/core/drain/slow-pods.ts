@@ -2,41 +2,55 @@ import { type Remedy, risky } from '../findings/remedy.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { sayNames } from '../text/lists.js'
-import { isAwaitedJob } from './filters.js'
+import { isAwaitedJob, mustFinish, selectsPod } from './filters.js'
+import { givingUp, nameToAccept } from './pod-data.js'
+
+const MORE_TIME_SECONDS = 3_600
 
 export function graceSecondsOf(pod: PodRecord, policy: DrainPolicy): number {
   return policy.gracePeriodSeconds ?? pod.graceSeconds ?? 0
 }
 
 /** The pod may go last, so the rest of the drain keeps its time. */
-export function timeForGrace(pod: PodRecord, policy: DrainPolicy): Remedy {
+export function timeForGrace(pod: PodRecord, policy: DrainPolicy, isOnlyDrain = false): Remedy {
   const seconds = graceSecondsOf(pod, policy)
   const timeout = `${Math.ceil(policy.timeoutSeconds + seconds)}s`
   return {
     kind: 'wait',
-    text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s), and batchTimeout if it is set`,
+    text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s)${isOnlyDrain ? '' : ', and batchTimeout if it is set'}`,
     spec: { drain: { timeout } },
   }
 }
 
 /** Returns the remedies for the pods that have not ended in time. */
-export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): Remedy[] {
+export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy, isOnlyDrain = false): Remedy[] {
   const [slowest] = pods
     .filter((pod) => pod.overdueSeconds === 0 && graceSecondsOf(pod, policy) > 0)
     .sort((a, b) => graceSecondsOf(b, policy) - graceSecondsOf(a, policy))
-  const jobs = pods.filter((pod) => !pod.terminating && isAwaitedJob(pod, policy)).map(podName)
-  const forJobs: Remedy[] = [
-    { kind: 'wait', text: `increase drain.timeout, or wait until pod ${sayNames(jobs, 3)} has finished` },
-    risky('relax', {
-      text: 'set drain.barePods to evict',
-      spec: { drain: { barePods: 'evict' } },
-      risk: 'all pods without a controller lose their work and their local data',
-    }),
+  const waitsForEnd = (pod: PodRecord): boolean =>
+    isAwaitedJob(pod, policy) || mustFinish(pod, policy) || policy.waitCompleted.some((one) => selectsPod(one, pod))
+  const jobs = pods.filter((pod) => !pod.terminating && waitsForEnd(pod))
+  const timeout = `${Math.max(MORE_TIME_SECONDS, Math.ceil(2 * policy.timeoutSeconds))}s`
+  const lastRuns = jobs.filter((pod) => mustFinish(pod, policy)).map(nameToAccept)
+  const forJobs: (Remedy | false)[] = [
+    {
+      kind: 'wait',
+      text: `increase drain.timeout to ${timeout}, so that pod ${sayNames(jobs.map(podName), 3)} can finish`,
+      spec: { drain: { timeout } },
+      isCure: true,
+    },
+    jobs.some((pod) => isAwaitedJob(pod, policy)) &&
+      risky('relax', {
+        text: 'use drain.barePods: evict',
+        spec: { drain: { barePods: 'evict' } },
+        risk: 'all pods without a controller lose their work and their local data',
+      }),
+    lastRuns.length > 0 && givingUp([...new Set(lastRuns)], policy, 'that work is lost'),
   ]
   return [
     ...forOverduePods(pods, policy),
-    ...(slowest ? [timeForGrace(slowest, policy)] : []),
-    ...(jobs.length > 0 ? forJobs : []),
+    ...(slowest ? [timeForGrace(slowest, policy, isOnlyDrain)] : []),
+    ...(jobs.length > 0 ? forJobs.filter((one) => one !== false) : []),
   ]
 }
 

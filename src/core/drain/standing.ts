@@ -7,7 +7,7 @@ export type Standing =
   | { readonly kind: 'due' | 'asked' | 'queued' }
   /** Only this node can run the pod, so all waits come before its eviction. */
   | { readonly kind: 'last' }
-  /** noderoll does not evict this pod, but waits until it has ended. */
+  /** noderoll does not evict this pod, but waits until it has ended. `why` continues "it is". */
   | { readonly kind: 'waits'; readonly why: string }
   /** A disruption budget blocks the eviction. Example of `why`: `budget shop/api (needs 2 healthy, has 2)`. */
   | { readonly kind: 'held'; readonly budget: string; readonly why: string }
@@ -29,6 +29,8 @@ export interface Delay {
   readonly why: string
   /** The admission webhook that has denied it. */
   readonly webhook?: string
+  /** Set if the API server could not call a webhook. */
+  readonly isWebhookDown?: true
   /** The budget that Kubernetes has not counted since its last change. */
   readonly budget?: string
 }
@@ -73,44 +75,45 @@ export function sayWaits(left: readonly PodStanding[]): string[] {
   const sorted = [...left].sort((a, b) => ORDER.indexOf(a.standing.kind) - ORDER.indexOf(b.standing.kind))
   for (const { pod, standing } of sorted) {
     // Compare the names of budgets, not `why`, because the numbers in `why` change between evictions.
-    const cause = standing.kind === 'held' ? standing.budget : sayStanding(standing)
+    const cause = standing.kind === 'held' ? standing.budget : sayStanding(standing, 'is')
     const names = groups.get(cause)?.names ?? []
     names.push(podName(pod))
     groups.set(cause, { names, standing })
   }
   return [...groups.values()].map(({ names, standing }) => {
-    const why = sayStanding(standing)
+    const why = sayStanding(standing, names.length === 1 ? 'is' : 'are')
     // Do not add the pod's name, because the error from the API server already contains it.
     if (standing.kind === 'failed') return why
     if (names.length === 1) return `pod ${names[0]} ${why}`
-    return `${names.length} pods ${why.replace(/^is /, 'are ')}: ${sayNames(names, MOST_NAMES)}`
+    return `${names.length} pods ${why}: ${sayNames(names, MOST_NAMES)}`
   })
 }
 
 /** Completes a sentence that starts with the name of the pod, for example "is being evicted". */
-function sayStanding(standing: Standing): string {
+function sayStanding(standing: Standing, is: 'is' | 'are'): string {
   switch (standing.kind) {
     case 'failed':
+      return standing.why
     case 'overruled':
     case 'waits':
-      return standing.why
+      return `${is} ${standing.why}`
     case 'held':
-      return `is protected by ${standing.why}`
+      return `${is} protected by ${standing.why}`
     case 'yields':
-      return `is kept running until ${standing.toStop ? 'the writers of volumes begin to stop' : 'more urgent pods have got the free room'}`
+      return `${is} kept running until ${standing.toStop ? 'the writers of volumes begin to stop' : 'more urgent pods have got the free room'}`
     case 'kept':
     case 'paced':
-      return `is kept running, because ${standing.why}`
+      return `${is} kept running, because ${standing.why}`
     case 'later':
-      return `is not evicted yet (${standing.why})`
+      return `${is} not evicted yet (${standing.why})`
     case 'asked':
-      return 'is being evicted'
+      return `${is} being evicted`
     case 'due':
       return 'will be evicted next'
     case 'queued':
-      return 'will be evicted after an earlier group of pods (drain.order; by default, critical pods go last)'
+      return 'will be evicted after an earlier group of pods (by default, critical pods go last)'
     case 'last':
-      return 'is kept running until the end of the drain (no other node fits)'
+      return `${is} kept running until the end of the drain (no other node fits)`
     default:
       return standing satisfies never
   }

@@ -7,7 +7,7 @@ import { selectsPod } from './filters.js'
 import { forSingleReplica, isPromising, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { servesManyNodes } from './volumes.js'
 
-export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
+export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/applications.md)'
 export const GRANT_ROLE = 'Grant the role noderoll-start-first (deploy/start-first.yaml)'
 
 export interface DeploymentRecord {
@@ -41,7 +41,7 @@ export function isMovable(pod: PodRecord): boolean {
 }
 
 export function sayEvictedFirst(pod: PodRecord, why: string): string {
-  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. It ends before its successor is Ready`
+  return `the successor of pod ${podName(pod)} cannot start first, because ${why}. The old pod ends before the new one is Ready`
 }
 
 /** Returns why the pod and its successor must not run at the same time, or null if they may. */

@@ -10,8 +10,6 @@ import { selectsPod } from './disruption-budgets.js'
 import type { PodStanding } from './standing.js'
 import { mayStopFirst } from './way-to-move.js'
 
-export const WEBHOOK_IS_DOWN = /failed calling webhook/
-
 interface UndoFacts extends Timing {
   readonly erasesDisk: boolean
   /** The UIDs of the pods that the API server has refused for a while. A webhook that only moves is back by then. */
@@ -20,7 +18,7 @@ interface UndoFacts extends Timing {
 
 export function staysInUndo({ pod, standing }: PodStanding, facts: UndoFacts): boolean {
   if (standing.kind === 'later')
-    return mayStopFirst(pod) && WEBHOOK_IS_DOWN.test(standing.why) && facts.stalling.has(pod.uid)
+    return mayStopFirst(pod) && standing.isWebhookDown === true && facts.stalling.has(pod.uid)
   return standing.kind === 'held' && !pod.ready && keepsFailing(pod, facts) && !wouldLoseCopy(pod, facts)
 }
 
@@ -55,7 +53,7 @@ export function mayKeepCopy(pod: PodRecord): boolean {
 
 /** An emptyDir in memory does not even survive a restart in place. */
 function wouldLoseCopy(pod: PodRecord, { erasesDisk }: Pick<UndoFacts, 'erasesDisk'>): boolean {
-  const onDisk = pod.hasDataInMemory ? withoutScratch(pod.emptyDirPaths) : pod.emptyDirPaths
+  const onDisk = withoutScratch(pod.memoryPaths).length > 0 ? withoutScratch(pod.emptyDirPaths) : pod.emptyDirPaths
   const isInMemory = !onDisk?.length
   return mayKeepCopy(pod) && (erasesDisk || isInMemory)
 }

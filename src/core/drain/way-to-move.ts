@@ -34,8 +34,8 @@ export function mayStopFirst(pod: PodRecord): boolean {
 }
 
 /** A stop needs the webhooks for pods. noderoll may not read who serves them, but such a server has no data. */
-export function mayServeWebhook({ claims, writesTo }: PodRecord): boolean {
-  return claims.length === 0 && writesTo === undefined
+export function mayServeWebhook({ claims, writesTo, mayOverlap }: PodRecord): boolean {
+  return claims.length === 0 && (writesTo === undefined || mayOverlap === true)
 }
 
 export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
@@ -43,7 +43,11 @@ export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
   const isOnlyWriter = mayStopFirst(pod) && whySecondWriter(pod, facts.replicas ?? 1) !== null
   if (!isOnlyWriter || isRookDaemon(pod, facts)) return { kind: 'evict' }
   const cause = whyNotStopped(pod, facts)
-  return cause === null ? { kind: 'stopFirst' } : { kind: 'evict', overlap: { cause } }
+  return cause === null ? { kind: 'stopFirst' } : withoutStop(pod, { cause })
+}
+
+export function withoutStop({ mayOverlap }: PodRecord, overlap: Overlap): WayToMove {
+  return mayOverlap ? { kind: 'evict' } : { kind: 'evict', overlap }
 }
 
 function whyNotStopped(pod: PodRecord, { node, graceSeconds, budgets }: MoveFacts): Overlap['cause'] | null {

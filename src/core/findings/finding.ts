@@ -1,4 +1,5 @@
 import type { Problem } from '../model/problem.js'
+import { isCapitalized } from '../text/sentences.js'
 import type { PredictedFailure } from './predicted-failure.js'
 import type { Reader } from './reader.js'
 import { type Remedy, safestFirst, sayRemedies, sayRemediesTo } from './remedy.js'
@@ -56,7 +57,6 @@ function ofLevel(level: FindingLevel): Make {
 export const refusal: Make = ofLevel('refusal')
 export const expectedFailure: Make = ofLevel('failure')
 export const warning: Make = ofLevel('warning')
-export const impact: Make = ofLevel('impact')
 export const attention: Make = ofLevel('attention')
 export const note: Make = ofLevel('note')
 
@@ -74,7 +74,7 @@ export function withRemedies(finding: Finding, ways: readonly Remedy[]): Finding
 }
 
 /** Says a finding with the commands of one reader, each on a line of its own. */
-export function sayFindingTo(reader: Reader, { reason, remedy, remedies }: Finding): string {
+export function sayFindingTo(reader: Reader, { reason, remedy, remedies }: Cause & Pick<Finding, 'remedies'>): string {
   return sayFinding({ reason, remedy: remedies ? sayRemediesTo(reader, remedies) : remedy })
 }
 
@@ -83,5 +83,5 @@ export function isRefusal({ level }: Finding): boolean {
 }
 
 export function sayFinding({ reason, remedy }: Cause): string {
-  return remedy === null ? reason : `${reason}${/^[A-Z]/.test(remedy) ? '.' : ';'} ${remedy}`
+  return remedy === null ? reason : `${reason}${isCapitalized(remedy) ? '.' : ';'} ${remedy}`
 }

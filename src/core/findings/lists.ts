@@ -1,16 +1,15 @@
-import { bounded, MOST_NAMES } from '../text/lists.js'
+import { MOST_NAMES } from '../text/lists.js'
 import { type Finding, type FindingLevel, sayFinding } from './finding.js'
 import type { PredictedFailure } from './predicted-failure.js'
 import { firstOfEachReason } from './summaries.js'
 
-/** The findings of a plan, and the same as lists of sentences, which programs for earlier releases read. */
+/** The findings of a plan, and some of them as sentences. */
 export interface FindingLists {
   readonly findings: readonly Finding[]
   readonly refusals: readonly string[]
-  readonly warnings: readonly string[]
+  /** What the drains will do to workloads. */
   readonly impact: readonly string[]
-  readonly notes: readonly string[]
-  readonly importantNotes: readonly string[]
+  /** Why the rollout would fail if it started now. */
   readonly predictedFailures: readonly PredictedFailure[]
 }
 
@@ -25,21 +24,19 @@ const FAILURE_ORDER: readonly PredictedFailure['kind'][] = [
 
 export function listsOf(all: readonly Finding[]): FindingLists {
   const findings = firstOfEachLevel(firstOfEachReason(all))
-  // The advice for a field is for the plan alone. These lists also stay on the screen while a rollout runs.
-  const said = (level: FindingLevel): string[] =>
-    findings.filter((one) => one.level === level && one.code !== 'noTestPod').map(sayFinding)
   const failures = FAILURE_ORDER.flatMap((kind) =>
     findings.filter(({ fails }) => fails === kind).map((one) => ({ kind, why: sayFinding(one) })),
   )
   return {
     findings,
-    refusals: said('refusal'),
-    warnings: said('warning'),
-    impact: said('impact'),
-    notes: bounded([...said('note'), ...said('attention')]),
-    importantNotes: said('attention'),
+    refusals: sentencesOf({ findings }, 'refusal'),
+    impact: sentencesOf({ findings }, 'impact'),
     predictedFailures: failures,
   }
+}
+
+export function sentencesOf({ findings }: Pick<FindingLists, 'findings'>, level: FindingLevel): string[] {
+  return findings.filter((one) => one.level === level).map(sayFinding)
 }
 
 /** For a request that changes no node. */

@@ -1,3 +1,4 @@
+import { capitalized } from '../text/sentences.js'
 import {
   ANY_NODEROLL_USER,
   noderollCommand,
@@ -27,6 +28,8 @@ export interface Remedy {
   readonly kind: RemedyKind
   /** A clause in lower case that begins with a verb. It names what `spec` contains, but not the command. */
   readonly text: string
+  /** A word or two that a screen can show in front of the command, instead of `text`. */
+  readonly label?: string | undefined
   /** A program with its arguments. The operator fills in `SPEC` and `TEXT`. */
   readonly command?: readonly string[]
   /** The commands that follow `command`, in their order. */
@@ -37,21 +40,30 @@ export interface Remedy {
   readonly spec?: Readonly<Record<string, unknown>>
   /** Does the same as a `command` of noderoll, for users of Temporal's tools. The operator fills in `NAME` and `TEXT`. */
   readonly workflow?: WorkflowCall
-  /** A short clause that says what can go wrong. Each `relax` and `accept` has one, except those of older versions. */
+  /** A short clause that says what can go wrong. Each `relax` and `accept` has one. */
   readonly risk?: string
+  /** Set if nothing is broken, so that this remedy needs no repair before it. */
+  readonly isCure?: true
   /** Set if its command takes a task back on the hosts. */
   readonly isWayBack?: true
 }
 
-/** The only way to make a remedy of these kinds, so that none lacks its risk. Older programs show only `text`. */
+/** The only way to make a remedy of these kinds, so that none lacks its risk. */
 export function risky(kind: 'relax' | 'accept', remedy: Omit<Remedy, 'kind'> & { readonly risk: string }): Remedy {
   return { kind, ...remedy, text: `${remedy.text}${sayRisk(remedy)}` }
 }
 
 /** Adds words to the text of a remedy, in front of its risk. */
 export function withClause(remedy: Remedy, clause: string): Remedy {
-  const end = sayRisk(remedy)
-  return { ...remedy, text: `${remedy.text.slice(0, remedy.text.length - end.length)}, ${clause}${end}` }
+  return { ...remedy, text: `${withoutRisk(remedy)}, ${clause}${sayRisk(remedy)}` }
+}
+
+export function withRisk(remedy: Remedy, risk: string): Remedy {
+  return { ...remedy, text: `${withoutRisk(remedy)}${sayRisk({ risk })}`, risk }
+}
+
+function withoutRisk(remedy: Remedy): string {
+  return remedy.text.slice(0, remedy.text.length - sayRisk(remedy).length)
 }
 
 function sayRisk({ risk }: Pick<Remedy, 'risk'>): string {
@@ -74,10 +86,7 @@ function sayRemedy(remedy: Remedy): string {
 
 /** For a message of one line. */
 export function sayRemedies(remedies: readonly Remedy[]): string {
-  return remedies
-    .map(sayRemedy)
-    .join('. Or ')
-    .replace(/^./, (first) => first.toUpperCase())
+  return capitalized(remedies.map(sayRemedy).join('. Or '))
 }
 
 /** The same sentences, with each command on a line of its own. */
@@ -87,7 +96,7 @@ export function sayRemediesTo(reader: Reader, remedies: readonly Remedy[]): stri
     const next = index === remedies.length - 1 ? '' : commands.length > 0 ? '\nOr ' : '. Or '
     return `${remedy.text}${commands.length > 0 ? ':' : ''}${commands.join('')}${next}`
   })
-  return parts.join('').replace(/^./, (first) => first.toUpperCase())
+  return capitalized(parts.join(''))
 }
 
 /** Returns a sentence for each remedy, and the lines that its reader can copy into a shell. */

@@ -1,5 +1,6 @@
 // A large cluster has many findings with the same reason. A cut shortens their names, and keeps the reason and its count.
 
+import { groupBy } from '../model/group-by.js'
 import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
 import type { Finding, Summary } from './finding.js'
 
@@ -11,14 +12,9 @@ export function withSummary(finding: Finding, reason: string, names: readonly st
 
 /** A finding without a summary is a group of its own. */
 export function bySummary(findings: readonly Finding[]): [Finding, ...Finding[]][] {
-  const groups = new Map<unknown, [Finding, ...Finding[]]>()
-  for (const one of findings) {
-    const key = one.summary ? JSON.stringify([one.level, one.code, one.summary.reason, one.remedy]) : Symbol()
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [one])
-    else group.push(one)
-  }
-  return [...groups.values()]
+  const keyOf = ({ level, code, summary, remedy }: Finding): unknown =>
+    summary ? JSON.stringify([level, code, summary.reason, remedy]) : Symbol()
+  return [...groupBy(findings, keyOf).values()]
 }
 
 export function joinedSummary(alike: readonly Finding[]): Summary {

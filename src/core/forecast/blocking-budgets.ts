@@ -12,11 +12,14 @@ import { startsFirst } from '../drain/start-first.js'
 import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
 import { withoutPredictions } from '../findings/lists.js'
 import type { Gate } from '../model/gate.js'
+import { groupBy, groupPairs } from '../model/group-by.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { sayNames } from '../text/lists.js'
+import { isUnschedulable } from '../workloads/pod-health.js'
 import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
-import { byWorkload, isReplacedAtOnce } from '../workloads/workload.js'
+import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
+import type { ImpactFacts } from './impact-facts.js'
 
 export interface PodsToDrain {
   readonly pods: readonly NodePods[]
@@ -156,27 +159,22 @@ function staysUnready({ whyNotReady, ageSeconds }: PodRecord, { timeoutSeconds }
 }
 
 function byNode(users: readonly NodePods[]): Map<string, PodRecord[]> {
-  const groups = new Map<string, PodRecord[]>()
-  for (const { node, pods } of users) groups.set(node, [...(groups.get(node) ?? []), ...pods])
-  return groups
+  return groupPairs(users.flatMap(({ node, pods }) => pods.map((pod) => [node, pod] as const)))
 }
 
 function budgetsByPod(protects: readonly Protection[]): Map<PodRecord, string[]> {
-  const budgetsOf = new Map<PodRecord, string[]>()
-  for (const { budget, users } of protects)
-    for (const pod of users.flatMap(({ pods }) => pods))
-      budgetsOf.set(pod, [...(budgetsOf.get(pod) ?? []), budget.name])
-  return budgetsOf
+  return groupPairs(
+    protects.flatMap(({ budget, users }) =>
+      users.flatMap(({ pods }) => pods.map((pod) => [pod, budget.name] as const)),
+    ),
+  )
 }
 
 function overlapsIn(protects: readonly Protection[]): Overlap[] {
-  const found = new Map<string, Overlap>()
-  for (const [pod, budgets] of budgetsByPod(protects)) {
-    const key = [pod.namespace, ...budgets].join()
-    const earlier = found.get(key)?.pods
-    if (budgets.length > 1) found.set(key, { budgets, pods: earlier ? [...earlier, pod] : [pod] })
-  }
-  return [...found.values()]
+  const budgetsOf = budgetsByPod(protects)
+  const shared = [...budgetsOf].flatMap(([pod, budgets]) => (budgets.length > 1 ? pod : []))
+  const alike = groupBy(shared, (pod) => [pod.namespace, budgetsOf.get(pod)].join())
+  return [...alike.values()].map((pods) => ({ budgets: budgetsOf.get(pods[0]) ?? [], pods }))
 }
 
 /** Names one pod for each set of budgets. */
@@ -185,4 +183,15 @@ function overlapping({ budgets, pods: [pod] }: Overlap): Finding {
   const remedy = 'Change their selectors, or delete all but the strictest'
   const reason = `noderoll cannot drain ${pod.nodeName}: ${why}`
   return failingAt('budget', expectedFailure('overlappingBudgets', podName(pod), reason, remedy))
+}
+
+/** A drain repairs nothing. So even a new pod stays away if it has no node, or if its node is dead. */
+export function unreadyPods({ nodes, pods }: Pick<ImpactFacts, 'nodes' | 'pods'>): PodRecord[] {
+  const dead = new Set(nodes.flatMap(({ name, ready }) => (ready === 'ready' ? [] : name)))
+  return pods.flatMap((pod) => {
+    if (isFinished(pod)) return []
+    const isStranded = dead.has(pod.nodeName ?? '') && !(pod.terminating && isReplacedAtOnce(workloadOf(pod) ?? ''))
+    if (isStranded || isUnschedulable(pod)) return { ...pod, ageSeconds: Infinity }
+    return pod.ready || pod.terminating ? [] : pod
+  })
 }

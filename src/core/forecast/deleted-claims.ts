@@ -2,7 +2,8 @@
 
 import { podVerdict } from '../drain/filters.js'
 import type { DeletedClaim } from '../drain/volumes.js'
-import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
+import { effect } from '../findings/effects.js'
+import { type Finding, refusal, withRemedies } from '../findings/finding.js'
 import { type Remedy, risky } from '../findings/remedy.js'
 import { withSummary } from '../findings/summaries.js'
 import { type PodRecord, podName } from '../model/pods.js'
@@ -69,11 +70,11 @@ export function claimVerdict(claim: LostClaim, accepted: AcceptedLoss | undefine
   const { volume, storageClass } = claim
   const [name, reason] = [podName(claim), sayLostClaim(claim)]
   if (accepted?.volumes.includes(volume) || accepted?.storageClasses.includes(storageClass)) {
-    const allowed = warning('claimDeleted', name, `${reason}. acceptDataLoss allows that`)
+    const allowed = effect('warning', 'claimDeleted', name, `${reason}. acceptDataLoss allows that`)
     return withSummary(allowed, 'claims that are being deleted lose their volumes, as acceptDataLoss allows')
   }
   const accept = risky('relax', {
-    text: `add ${volume} to acceptDataLoss.volumes`,
+    text: `name ${volume} with acceptDataLoss.volumes`,
     spec: { acceptDataLoss: { volumes: [volume] } },
     risk: 'its data is lost',
   })

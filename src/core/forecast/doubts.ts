@@ -32,7 +32,7 @@ export function* doubtsOf(
   const miscounted = new Set(pods.flatMap(({ manyDevices }) => manyDevices ?? []))
   const doubts = new Map<string, Doubt>()
   for (const pod of pods) {
-    const spreads = pod.hasHardSpread || pod.avoidsNearby !== undefined
+    const spreads = pod.avoidsNearby !== undefined
     const needsDevices = pod.hasDeviceClaim || pod.extendedResources?.some((name) => miscounted.has(name))
     if (!(spreads || needsDevices) || !mayBeTied(pod) || drains.get(pod.nodeName ?? '')?.hasSpare) continue
     if (needsDevices || isLone(pod)) doubts.set(pod.uid, needsDevices ? DEVICES : SPREAD)

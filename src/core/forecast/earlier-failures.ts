@@ -1,13 +1,15 @@
-import { type Finding, failingAt, impact } from '../findings/finding.js'
+import { impact } from '../findings/effects.js'
+import { type Finding, failingAt } from '../findings/finding.js'
 import { withSummary } from '../findings/summaries.js'
 import { blamesChange } from '../model/applications.js'
 import { acceptedWorkloads, type Change, union } from '../model/change.js'
 import type { PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { withoutKind } from '../model/workload-state.js'
 import { awaitingRepair, notesByWorkload } from '../rescue/noted-pods.js'
 import { sayNames } from '../text/lists.js'
 import { isServing } from '../workloads/pod-health.js'
-import { byWorkload, withoutKind } from '../workloads/workload.js'
+import { byWorkload } from '../workloads/workload.js'
 
 /** `leaving` are the pods on the nodes of the plan. */
 export function earlierFailuresInPlan(

@@ -120,7 +120,11 @@ function* podsFit(groups: readonly PlanGroup[], facts: PaceFacts): Pausable<bool
       .slice(0, group.atOnce)
       .map(({ name }) => name)
     const rooms = all.filter(({ node }) => !away.includes(node.name))
-    const others = { ...facts, nodes: rooms.map(({ node }) => node), free: { rooms, pods } }
+    const others = {
+      ...facts,
+      nodes: rooms.map(({ node }) => node),
+      free: { rooms, away: nodes.filter(({ name }) => away.includes(name)), pods },
+    }
     const found = comebacksOf(podsToMove(away, pods, policy), others)
     const lacksRoom = [...found.byUid.values()].some((one) => one.kind === 'onlyHere' && one.lacks === 'room')
     if (lacksRoom || !mayDrainTogether(found)) return false

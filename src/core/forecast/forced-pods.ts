@@ -1,6 +1,7 @@
 import { isDetached } from '../drain/detached.js'
 import { podVerdict } from '../drain/filters.js'
-import { type Finding, impact } from '../findings/finding.js'
+import { impact } from '../findings/effects.js'
+import type { Finding } from '../findings/finding.js'
 import { withSummary } from '../findings/summaries.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'

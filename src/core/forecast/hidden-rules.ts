@@ -24,15 +24,18 @@ export function withHiddenRules(
   const withRules = (pod: PodRecord): PodRecord => {
     const { nodeName, runsAlone } = rules.get(workloadOf(pod) ?? '') ?? {}
     const alone = runsAlone ? { ...pod, runsAlone } : pod
-    if (nodeName === undefined) return alone
-    // Such a pod passes the scheduler by, and so also each cordon.
-    const nodeTerms = [{ matchLabels: { [NODE_NAME]: nodeName }, matchExpressions: [] }]
-    return { ...alone, nodeTerms, tolerations: [EVERY_TAINT] }
+    return nodeName === undefined ? alone : boundToNode(alone, nodeName)
   }
   return onOwnSystem(rules.size === 0 ? pods : pods.map(withRules), nodes)
 }
 
-/** Only `withHiddenRules` makes such a term. A node affinity names a node in an expression. */
+/** For the pod of a template with `nodeName`. It passes the scheduler by, and so also each cordon. */
+export function boundToNode(pod: PodRecord, nodeName: string): PodRecord {
+  const nodeTerms = [{ matchLabels: { [NODE_NAME]: nodeName }, matchExpressions: [] }]
+  return { ...pod, nodeTerms, tolerations: [EVERY_TAINT] }
+}
+
+/** Only `boundToNode` makes such a term. A node affinity names a node in an expression. */
 export function setsNodeName({ nodeTerms }: PodRecord): boolean {
   return nodeTerms.some(({ matchLabels }) => NODE_NAME in matchLabels)
 }

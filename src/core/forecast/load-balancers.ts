@@ -1,5 +1,6 @@
 import type { ExternalService } from '../drain/routes.js'
-import { type Finding, impact, note } from '../findings/finding.js'
+import { impact } from '../findings/effects.js'
+import { type Finding, note } from '../findings/finding.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
 import { podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
@@ -33,7 +34,7 @@ export function settleAdvice(external: readonly ExternalService[]): Finding[] {
     impact(
       'loadBalancer',
       sayNames(services),
-      `a load balancer can still send requests to a node that noderoll stops (Service ${sayNames(services)})`,
+      `a load balancer can still send requests to a node that noderoll drains (Service ${sayNames(services)})`,
       'Set drain.loadBalancerSettle to the time that it needs to remove a node, for example 60s',
     ),
   ]

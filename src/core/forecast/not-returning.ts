@@ -3,16 +3,19 @@
 import { candidatesAmong } from '../capacity/candidates.js'
 import { autoscalerAmong } from '../capacity/shortage.js'
 import { asWorking, mayBeTied, tiedPods } from '../drain/ties.js'
-import { type Finding, failingAt, impact } from '../findings/finding.js'
+import { impact } from '../findings/effects.js'
+import { type Finding, failingAt } from '../findings/finding.js'
 import { withSummary } from '../findings/summaries.js'
+import { groupPairs } from '../model/group-by.js'
 import { type PodRecord, type PodVolume, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { withoutKind } from '../model/workload-state.js'
 import { isWatched } from '../offer/offer-of-node.js'
 import { onlyOthersRun } from '../workloads/blame.js'
 import { isServing, keepsFailing, timingOf } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isAllowedOn } from '../workloads/room.js'
-import { byWorkload, isOfOperator, isReplacedAtOnce, sayUnready, withoutKind } from '../workloads/workload.js'
+import { byWorkload, isOfOperator, isReplacedAtOnce, sayUnready } from '../workloads/workload.js'
 import { endsWith, lostClaims, usesClaim, usesClaims } from './deleted-claims.js'
 import { type ImpactFacts, isEvicted } from './impact-facts.js'
 
@@ -136,10 +139,10 @@ function stuck({ workloads }: ImpactFacts, lookup: PodLookup): Rule {
 
 /** Such pods work only while they share a node. They stay together if one is tied, or if they have one node to go to. */
 function sharingDisk({ pods: all, nodes }: ImpactFacts): Rule {
-  const usersOf = new Map<PodVolume, PodRecord[]>()
-  for (const pod of all.filter((one) => usesClaims(one) && mayBeTied(one)))
-    for (const disk of new Set(pod.volumes))
-      if (!disk.servesManyNodes && !disk.isNodePath) usersOf.set(disk, [...(usersOf.get(disk) ?? []), pod])
+  const disksOf = (pod: PodRecord): PodVolume[] =>
+    [...new Set(pod.volumes)].filter((one) => !one.servesManyNodes && !one.isNodePath)
+  const using = all.filter((one) => usesClaims(one) && mayBeTied(one))
+  const usersOf = groupPairs(using.flatMap((pod) => disksOf(pod).map((disk) => [disk, pod] as const)))
   const nodesFor = candidatesAmong(nodes, (node) => node)
   const mayPart = (disk: PodVolume): boolean => {
     const users = usersOf.get(disk) ?? []

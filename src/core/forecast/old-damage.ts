@@ -26,6 +26,6 @@ export function oldDamage(
     .filter((id) => !wereWhole.has(id))
   if (owners.length === 0) return []
   const names = sayNames([...new Set(owners)])
-  const reason = `not Ready before the change: ${counted(owners.length, 'pod')} of ${names}. noderoll does not wait for such pods, and cannot tell if the change harms them`
+  const reason = `not Ready before the start: ${counted(owners.length, 'pod')} of ${names}. noderoll does not wait for such pods, and cannot tell if this job harms them`
   return [attention('oldDamage', names, reason)]
 }

@@ -2,7 +2,8 @@
 
 import { pack } from '../capacity/packing.js'
 import { asWorking } from '../drain/ties.js'
-import { type Finding, impact } from '../findings/finding.js'
+import { impact } from '../findings/effects.js'
+import type { Finding } from '../findings/finding.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
@@ -75,7 +76,7 @@ export function admitPending(
 export function displacedWorkloads(displaced: readonly PodRecord[]): Finding[] {
   const ids = [...byWorkload(displaced).keys()]
   if (ids.length === 0) return []
-  const reason = `other pods are Pending already, and can take the room of evicted pods. These workloads may then stay Pending, which stops the rollout: ${sayNames(ids, MOST_NAMES)}`
+  const reason = `other pods are Pending already, and can take the room of evicted pods. These workloads may then stay Pending, which stops the job: ${sayNames(ids, MOST_NAMES)}`
   return [
     impact('pendingPodsFirst', 'cluster', reason, 'To prevent that, add a node first, or scale down what is Pending'),
   ]

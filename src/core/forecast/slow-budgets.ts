@@ -26,7 +26,7 @@ export function slowBudgets(drained: readonly PodRecord[], guards: Guards, expec
   return slowest
     .slice(0, MOST_NAMED)
     .map(({ id, pace, seconds }) =>
-      attention('slowBudget', id, `${id} makes the rollout take at least ${sayTimeSpan(seconds)}: ${pace}`),
+      attention('slowBudget', id, `${id} makes this job take at least ${sayTimeSpan(seconds)}: ${pace}`),
     )
 }
 

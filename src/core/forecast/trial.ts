@@ -1,10 +1,13 @@
 // Tries out the drains of a plan, one after the other, with the answers that each drain will use.
 
+import type { BrokenRule } from '../capacity/cluster-rules.js'
 import { allocatableAfter } from '../capacity/resize.js'
 import { autoscalerAmong } from '../capacity/shortage.js'
 import { type Comebacks, comebacksOf, podsToMove, surelyMoves } from '../drain/comeback.js'
 import { isCritical } from '../drain/order.js'
 import { asReturned, asWorking } from '../drain/ties.js'
+import { NO_MARKS } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
@@ -27,6 +30,10 @@ export interface DrainTrial {
   readonly outages: ReadonlyMap<WorkloadId, Outage>
   /** The pods that stay Pending until their node is back. Each has the name of that node. */
   readonly tied: readonly PodRecord[]
+  /** By UID, the rule that keeps a tied pod from each node with room. */
+  readonly broken: ReadonlyMap<string, BrokenRule>
+  /** The pods with a node, after the last drain. */
+  readonly after: PodLookup
   /** The UIDs of the tied pods that may still find room: after an earlier drain, by a new node, or by preemption. */
   readonly guessed: ReadonlySet<string>
   /** The UIDs of the pods that may find no room if all pods of their node leave at once. */
@@ -43,14 +50,19 @@ export interface DrainTrial {
 
 export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<DrainTrial> {
   const pods = new ListedPods(facts.pods.filter(({ nodeName }) => nodeName !== null))
-  const rooms = new Map(facts.nodes.map((node) => [node.name, roomNow(asReturned(node), pods)]))
+  // The nodes of a job that only drains do not return.
+  const closedIfDrained = (node: NodeRecord): NodeRecord =>
+    facts.drain && facts.drains.has(node.name) ? { ...node, unschedulable: true, marks: NO_MARKS } : node
+  const rooms = new Map(facts.nodes.map((node) => [node.name, roomNow(asReturned(closedIfDrained(node)), pods)]))
+  const broken = new Map<string, BrokenRule>()
   const doubts = yield* doubtsOf(facts, new ListedPods(facts.pods))
   const hasAutoscaler = autoscalerAmong(facts.pods) !== null
   const lowest = facts.pods.filter(takesRoom).reduce((least, { priority }) => Math.min(least, priority), Infinity)
   const mayPreempt = ({ priority }: PodRecord): boolean => priority > lowest
   const [outages, guessed, tied] = [new Map<WorkloadId, Outage>(), new Set<string>(), [] as PodRecord[]]
   const [queue, displaced] = [yield* waitingForRoom(facts.pods, [...rooms.values()]), [] as PodRecord[]]
-  const contested = new Set<string>()
+  // A node of a job that only drains does not return, so its pods still wait during the next drain.
+  const [contested, waiting] = [new Set<string>(), new Set<string>()]
   let [isFirst, wasShort, dependsOnScheduler] = [true, false, false]
   let preemptsBelow = -Infinity
 
@@ -60,7 +72,7 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
     const found = comebacksOf(leaving, {
       ...facts,
       nodes: others.map(({ node }) => node),
-      free: { rooms: others, pods },
+      free: { rooms: others, away: [rooms.get(name)?.node ?? []].flat(), pods },
     })
     // An anti-affinity keeps a pod from nodes of any size.
     const isKeptApart = (pod: PodRecord): boolean =>
@@ -73,10 +85,12 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
       if (comeback?.kind !== 'onlyHere') return false
       return comeback.lacks === 'node' || (isFirst && !hasAutoscaler && !mayPreempt(pod))
     }
-    for (const [id, own] of atRisk(leaving, found, pods, facts.policy))
+    for (const [id, own] of atRisk(leaving, found, pods, facts.policy, waiting))
       if (!outages.get(id)?.isCertain) outages.set(id, { node: name, isCertain: own.every(staysForSure) })
     const staying = leaving.filter(({ uid }) => found.byUid.get(uid)?.kind === 'onlyHere')
     tied.push(...staying)
+    if (facts.drain) for (const { uid } of staying) waiting.add(uid)
+    for (const [uid, one] of found.byUid) if (one.kind === 'onlyHere' && one.broken) broken.set(uid, one.broken)
     for (const { uid } of staying.filter((pod) => !staysForSure(pod))) guessed.add(uid)
 
     const isShort: boolean = crowded.length > 0 || (wasShort && drain.newSizes.size === 0)
@@ -87,7 +101,18 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
     displaced.push(...admitPending(name, queue, staying, { pods, rooms }))
     yield
   }
-  return { outages, tied, guessed, contested, doubts, dependsOnScheduler, preemptsBelow, displaced }
+  return {
+    outages,
+    tied,
+    broken,
+    after: pods,
+    guessed,
+    contested,
+    doubts,
+    dependsOnScheduler,
+    preemptsBelow,
+    displaced,
+  }
 }
 
 /** Returns the UIDs of the pods that a budget may miss until their node is back. Those in `guessed` are not certain. */
@@ -105,13 +130,15 @@ function atRisk(
   { byUid, unsure }: Comebacks,
   pods: PodLookup,
   { order }: DrainPolicy,
+  waiting: ReadonlySet<string>,
 ): [WorkloadId, PodRecord[]][] {
   // `drain.order` goes before the urgency of a pod.
   const goesByUrgency = (pod: PodRecord): boolean => order.by === 'criticalLast' && !isCritical(pod)
   const isSafe = (pod: PodRecord): boolean =>
     surelyMoves(byUid.get(pod.uid)) && (goesByUrgency(pod) || !unsure.includes(pod))
   return [...byWorkload(leaving.filter(isServing))].filter(
-    ([id, own]) => !own.some(isSafe) && own.length === pods.of(id).filter(isServing).length,
+    ([id, own]) =>
+      !own.some(isSafe) && own.length === pods.of(id).filter((pod) => isServing(pod) && !waiting.has(pod.uid)).length,
   )
 }
 

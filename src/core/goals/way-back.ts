@@ -8,7 +8,7 @@ import { NO_SETTINGS, type PoolSettings, type SettingsChange } from '../model/po
 import type { LastChange } from '../model/record.js'
 import { settingDifferences } from '../pools/differences.js'
 import { type EffectivePool, over } from '../pools/settings.js'
-import { isOfHosts, type Setting, withOnly } from '../pools/stored-pools.js'
+import { type Setting, withOnly } from '../pools/stored-pools.js'
 import { isSame } from './last-change.js'
 
 export class WayBack {
@@ -34,9 +34,7 @@ export class WayBack {
   }
 
   ofPool(name: string): SettingsChange | undefined {
-    const own = this.#change?.pools[name]
-    // Up to 0.10.0, a resize after a patch has taken the hosts' placeholder for the old size.
-    return own && isOfHosts(own.from) ? { ...own, from: NO_SETTINGS } : own
+    return this.#change?.pools[name]
   }
 
   /** True if each machine of the pool has its own way back, or none. */

@@ -14,9 +14,8 @@ export interface SpareTurn {
 
 /** A new node has no state from before the change. The offer of the old nodes takes that place. */
 export function baselineOfNewNode(uid: string, offer: Offer): Baseline {
-  // Releases read the stored offer only if it has both sizes.
-  const unknown = { cpu: null, memoryMiB: null }
-  return { ...NO_BASELINE, uid, before: { ...offer, node: unknown, machine: unknown } }
+  const { node: _, machine: __, ...before } = offer
+  return { ...NO_BASELINE, uid, before }
 }
 
 /** Returns why a new node cannot take over pods, although it may be healthy. */

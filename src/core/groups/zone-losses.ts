@@ -22,7 +22,7 @@ export function zoneLosses({ pool, groups, zoneNodes }: Change, members: readonl
   return groups.flatMap((group) =>
     Object.entries(now[group] ?? {}).flatMap(([zone, nodes]) => {
       const before = zoneNodes?.[group]?.[zone]
-      // The change of an older version has no counts. Then only an empty zone stands out.
+      // If the change has no counts, only an empty zone stands out.
       const hasLost = before === undefined ? nodes === 0 : nodes < before
       if (!hasLost) return []
       const had = before === undefined ? '' : `, and had ${before} before the change`

@@ -1,4 +1,5 @@
 import type { Change } from '../model/change.js'
+import { groupBy } from '../model/group-by.js'
 import { parseHolder } from '../model/holder.js'
 import { type Machine, TYPE_ORDER } from '../model/machine.js'
 import { keyOf } from '../model/machine-key.js'
@@ -79,10 +80,8 @@ export function keptReads(facts: SharedFacts, inventory: Inventory, scope: HostS
 }
 
 function touchesIn(changes: readonly Change[]): (host: string) => Touch[] {
-  const byKey = new Map<string, Touch[]>()
-  for (const change of changes)
-    for (const [place, key] of change.touched.entries())
-      byKey.set(key, [...(byKey.get(key) ?? []), { change, key, place }])
+  const touches = changes.flatMap((change) => change.touched.map((key, place): Touch => ({ change, key, place })))
+  const byKey = groupBy(touches, ({ key }) => key)
   return (host) => TYPE_ORDER.flatMap((role) => byKey.get(keyOf(`${role}/${host}`)) ?? [])
 }
 

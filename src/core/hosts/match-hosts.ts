@@ -1,3 +1,4 @@
+import { groupPairs } from '../model/group-by.js'
 import type { NodeRecord } from '../model/node.js'
 
 /** A machine, or an entry of an inventory. */
@@ -48,9 +49,6 @@ export function matchHosts<M extends Addressed>(
 }
 
 function indexed<T>(items: readonly T[], keysOf: (item: T) => readonly string[]): Map<string, T[]> {
-  const index = new Map<string, T[]>()
-  for (const item of items)
-    for (const key of new Set(keysOf(item).map((one) => one.toLowerCase())))
-      index.set(key, [...(index.get(key) ?? []), item])
-  return index
+  const distinct = (item: T): string[] => [...new Set(keysOf(item).map((one) => one.toLowerCase()))]
+  return groupPairs(items.flatMap((item) => distinct(item).map((key) => [key, item] as const)))
 }

@@ -1,6 +1,13 @@
 // Each change of the annotation `noderoll.io/drain`. It owns the cordon of a drain, and the protection from scale-down.
 
-import { DRAIN_MARK, type DrainMark, drainMarkOf } from '../model/drain-mark.js'
+import {
+  DRAIN_MARK,
+  type DrainMark,
+  drainMarkOf,
+  FILES_MARK,
+  filesLeftOn,
+  isKeptForDoubt,
+} from '../model/drain-mark.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
 import { bounded } from '../text/lists.js'
@@ -11,9 +18,10 @@ import { clearMarksChange } from './marks.js'
  * - `done`: the node stays cordoned, and keeps nothing else.
  * - `doubted`: it stays cordoned and protected.
  * - `stopped`: a maintenance keeps only its emptied nodes. A move returns all, and protects them as its way back.
+ * - `reopened`: as `stopped`, but a maintenance returns all, so that failing pods can move back.
  * - `forgotten`: as `stopped`, but it ends the protection. For what an earlier job has left.
  */
-export type DrainEnd = 'done' | 'doubted' | 'stopped' | 'forgotten'
+export type DrainEnd = 'done' | 'doubted' | 'stopped' | 'reopened' | 'forgotten'
 
 /** No pod may move from one selected node to the next, and no autoscaler may delete the way back. */
 export function closeChange(
@@ -25,7 +33,7 @@ export function closeChange(
   const earlier = drainMarkOf(node)
   if (!isFirst && earlier !== null && node.unschedulable) return null
   const ownsCordon = !node.unschedulable || earlier?.ownsCordon === true
-  return { unschedulable: true, annotations: withMark(node, { state: 'closed', ownsCordon, isMove, files }) }
+  return { unschedulable: true, annotations: withMark(node, { state: 'closed', ownsCordon, isMove }, files) }
 }
 
 /** Also returns the node to its load balancers, because `kubectl uncordon` would not. */
@@ -40,16 +48,20 @@ export function endChange(node: NodeRecord, end: DrainEnd): NodeChange | null {
   const mark = drainMarkOf(node)
   if (mark === null) return null
   const { state, ownsCordon, isMove } = mark
-  const isKept = state === 'moved' || (state === 'empty' && !isMove)
+  const isKept = state === 'moved' || (state === 'empty' && !isMove && end !== 'reopened')
   const staysCordoned = end === 'done' || end === 'doubted' || isKept
   // The cordon of a rollout or a notice outlasts that of the drain.
   const isNeededByOthers = isLeftByRollout(node) || node.noticeMark !== undefined
   const cordon = ownsCordon && !staysCordoned && !isNeededByOthers && { unschedulable: false }
   const ofTurn = isMarked(node.marks) && !isLeftByRollout(node) ? clearMarksChange(node) : {}
-  const kept = end === 'doubted' || (end === 'stopped' && isMove)
+  const kept = end === 'doubted' || ((end === 'stopped' || end === 'reopened') && isMove)
+  // Only an all-clear, or a release after the doubt has been shown, says that the files do not matter.
+  const isDismissed = end === 'done' ? isMove : isKeptForDoubt(node)
+  const files =
+    isDismissed && FILES_MARK in node.annotations ? { [FILES_MARK]: null } : isDismissed ? {} : withFiles(node)
   const own = kept
     ? withMark(node, { state: staysCordoned ? 'moved' : 'open', ownsCordon: ownsCordon && staysCordoned, isMove })
-    : { ...priors(node, { labels: {}, annotations: mark.priors }).annotations, [DRAIN_MARK]: null }
+    : { ...priors(node, { labels: {}, annotations: mark.priors }).annotations, ...files, [DRAIN_MARK]: null }
   return { ...ofTurn, ...cordon, annotations: { ...ofTurn.annotations, ...own } }
 }
 
@@ -62,12 +74,18 @@ export function isLeftByRollout(node: NodeRecord): boolean {
 
 function withMark(
   node: NodeRecord,
-  { files: more = [], ...mark }: Omit<DrainMark, 'priors'>,
+  mark: Omit<DrainMark, 'priors'>,
+  files: readonly string[] = [],
 ): Record<string, string | null> {
-  const files = bounded([...new Set([...(drainMarkOf(node)?.files ?? []), ...more])])
   const { added, values } = additions(node, { labels: {}, annotations: drainMarkOf(node)?.priors ?? {} })
   return {
     ...values.annotations,
-    [DRAIN_MARK]: JSON.stringify({ ...mark, ...(files.length > 0 && { files }), priors: added.annotations }),
+    ...withFiles(node, files),
+    [DRAIN_MARK]: JSON.stringify({ ...mark, priors: added.annotations }),
   }
+}
+
+function withFiles(node: NodeRecord, more: readonly string[] = []): Record<string, string> {
+  const files = bounded([...new Set([...filesLeftOn(node), ...more])])
+  return files.length > 0 ? { [FILES_MARK]: JSON.stringify({ files }) } : {}
 }

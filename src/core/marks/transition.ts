@@ -7,9 +7,7 @@ export type Refused = { readonly kind: 'refused'; readonly why: string }
 
 /** The next change of noderoll's annotations on a node. `refused` means that noderoll must not change the node. */
 export type Transition =
-  | { readonly kind: 'change'; readonly change: NodeChange }
-  | { readonly kind: 'nothing' }
-  | Refused
+  { readonly kind: 'change'; readonly change: NodeChange } | { readonly kind: 'nothing' } | Refused
 
 export const NOTHING = { kind: 'nothing' } as const
 

@@ -3,6 +3,8 @@ import type { WorkloadId } from './workload-state.js'
 
 /** What the applications have gone through in one rollout. Each list has at most 100 entries. */
 export interface Applications extends Aftermath {
+  /** Missing if the drains have destroyed nothing. */
+  readonly lost?: Losses | undefined
   readonly outages: Outages
 }
 
@@ -13,7 +15,7 @@ export interface Aftermath {
   readonly down?: readonly WorkloadId[]
   /** Whether all other workloads have a Ready pod, or some have had none since before the change. Missing if unknown. */
   readonly others?: 'up' | 'downBefore' | undefined
-  /** The others that have no Ready pod. They had none before the change, or have never run. Versions up to 0.12.0 omit this field. */
+  /** The others that have no Ready pod. They had none before the change, or have never run. */
   readonly downBefore?: readonly WorkloadId[] | undefined
   /** The nodes that have failed their checks, but still have Ready pods. Those pods get requests, and may not work. */
   readonly doubtedNodes?: readonly string[] | undefined
@@ -56,7 +58,7 @@ export interface PodFailure {
   /** Kubernetes' word for it, such as `OOMKilled` or `ContainersNotReady`. */
   readonly reason: string
   readonly exitCode?: number | undefined
-  /** The container that has crashed. Versions up to 0.10.0 omit this field. */
+  /** The container that has crashed. */
   readonly container?: string | undefined
 }
 
@@ -78,7 +80,7 @@ export interface NotedPod extends PodFailure {
   readonly movedAfter?: string | undefined
   /** How long it ran before it failed. */
   readonly ranSeconds: number
-  /** When noderoll noted it. Version 0.10.0 does not store this field. */
+  /** When noderoll noted it. */
   readonly atMs?: number | undefined
   /** Set once its workload has proven itself on another changed node. */
   readonly ranElsewhere?: boolean | undefined
@@ -88,4 +90,11 @@ export interface NotedPod extends PodFailure {
 
 export function blamesChange({ uncured }: NotedPod): boolean {
   return uncured !== 'failedElsewhere'
+}
+
+/** What the drains have destroyed, by the names in `acceptDataLoss.workloads`. */
+export interface Losses {
+  readonly data: readonly string[]
+  /** The pods and Jobs that nothing runs again. */
+  readonly pods: readonly string[]
 }

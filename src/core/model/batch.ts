@@ -53,7 +53,7 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly owes?: VerifiedOffer
 }
 
-/** The state of a node before noderoll wrote to it. Older noderoll versions do not set the optional fields. */
+/** The state of a node before noderoll wrote to it. */
 export interface Baseline extends Partial<Pick<AttemptMark, 'added' | 'before'>> {
   readonly bootId: string | null
   readonly uid: string | null
@@ -99,7 +99,7 @@ export interface Batch extends Pick<Member, 'pool' | 'type'> {
   readonly recovery: boolean
   /** True if the batch retries nodes in quarantine. noderoll does this once, at the end of the rollout. */
   readonly again?: true
-  /** True if the next batch of the pool may start before this batch ends. Older noderoll versions do not set this. */
+  /** True if the next batch of the pool may start before this batch ends. */
   readonly overlaps?: true
   /** True if these nodes already passed the preflight checks when noderoll chose them. */
   readonly checked?: true
@@ -141,8 +141,7 @@ export interface RunningNode extends Pick<BatchNode, 'machineId' | 'node' | 'sur
   readonly isDraining: boolean
   /** True until the node has its turn to drain. */
   readonly isQueued?: true
-  /** Older noderoll versions do not set this field. */
-  readonly pool?: string
+  readonly pool: string
 }
 
 export const START_POSITION: Position = { maxUnavailable: {} }
@@ -166,10 +165,10 @@ export interface FleetView {
   /** Total number of skipped nodes. `skipped` contains at most 100 of them. */
   readonly skippedCount?: number
   readonly notes: readonly string[]
-  /** Why further nodes do not begin beside the chosen ones. Older noderoll versions put this into `notes`. */
+  /** Why further nodes do not begin beside the chosen ones. */
   readonly waits?: readonly string[]
-  /** Nodes that are in quarantine now. Older noderoll versions do not set this field. */
-  readonly quarantined?: readonly Skip[]
+  /** Nodes that are in quarantine now. */
+  readonly quarantined: readonly Skip[]
 }
 
 export function leftToRoll(pools: readonly PoolCounts[]): number {

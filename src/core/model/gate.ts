@@ -27,7 +27,7 @@ export interface ObjectGate extends Named {
   readonly settleSeconds: number
 }
 
-/** Both kinds share one list. So an older worker sees a gate that it cannot read, and holds the rollout. */
+/** Both kinds share one list. */
 export type Gate = MetricGate | ObjectGate
 
 export function isObjectGate(gate: Gate): gate is ObjectGate {

@@ -1,6 +1,7 @@
 import type { Remedy } from '../findings/remedy.js'
 import type { Applications } from './applications.js'
 import type { Change } from './change.js'
+import type { OtherCause } from './other-cause.js'
 
 /** The failure of a step. One that concerns the whole rollout has the cluster as its node. */
 export interface NodeFailure {
@@ -9,6 +10,7 @@ export interface NodeFailure {
   /** The state in which noderoll has left the node. */
   readonly outcome?: string | undefined
   readonly type?: string | undefined
+  readonly doubts?: readonly OtherCause[] | undefined
 }
 
 /** What a change has done to a node on which something has failed. */
@@ -25,7 +27,7 @@ export interface LastStop {
   /** Set if noderoll has read the failed workloads again. `down` and `runsAgain` are then from this time. */
   readonly checkedAt?: string | undefined
   readonly failed: readonly NodeFailure[]
-  /** The open changes on which the rollout has worked, and its aim in words. Version 0.11.0 omits both. */
+  /** The open changes on which the rollout has worked, and its aim in words. Missing if that is unknown. */
   readonly changes?: readonly Pick<Change, 'pool' | 'kind'>[] | undefined
   readonly aim?: string | undefined
   readonly applications?: Applications | undefined
@@ -35,6 +37,6 @@ export interface LastStop {
 }
 
 export interface StoredStop extends LastStop {
-  /** The key of its `lastError`. An older version replaces only that text. */
+  /** The key of its `lastError`. Without a match, the account is outdated. */
   readonly errorKey: string
 }

@@ -27,7 +27,7 @@ export interface AttemptMark {
   readonly uid: string
   /** Former values of the labels and annotations that noderoll set. Null means that there was no former value. */
   readonly added: Added
-  /** What the node offered before its change. Older noderoll versions do not set this field. */
+  /** What the node offered before its change. */
   readonly before?: Offer | undefined
   /** True if the node had noderoll's annotations before this batch. An undo then leaves the node cordoned. */
   readonly foundMarked?: boolean | undefined

@@ -19,6 +19,8 @@ export interface NodeDrain {
   /** Only for a move. */
   readonly soakSeconds?: number | undefined
   readonly testPod?: TestPodSettings | undefined
+  /** No doubt about these workloads counts. Each is `namespace/name`, in which `*` stands for any text. */
+  readonly ignore?: readonly string[] | undefined
 }
 
 /** What the open change of a drain knows. */
@@ -28,23 +30,37 @@ export interface StoredDrain extends NodeDrain {
   /** The checks of the test pod that an old node has passed, or why there are none. */
   readonly passed?: readonly string[] | undefined
   readonly whyUntested?: string | undefined
+  /** What the test pod could not try. That is no doubt, because no user could remove it. */
+  readonly gap?: string | undefined
   /** The keys of the new nodes that have passed the same checks. */
   readonly tested?: readonly string[] | undefined
   /** The workloads that have crashed on a new node during the soak. A deploy would remove that evidence. */
   readonly crashed?: readonly WorkloadId[] | undefined
+  /** The jobs that have failed there, and those that have succeeded. Their pods may be gone by the end. */
+  readonly failedJobs?: readonly string[] | undefined
+  readonly succeededJobs?: readonly string[] | undefined
+}
+
+/** Each list has at most 100 names. */
+export interface PlannedMoves {
+  readonly podCount: number
+  readonly pods: readonly { readonly name: string; readonly node: string }[]
+  readonly workloadCount: number
+  /** Each is `namespace/name`, of a workload, a Job or a bare pod. */
+  readonly workloads: readonly string[]
 }
 
 /** A reason to keep the old nodes after a move. Its text can change between releases; its code does not. */
 export interface MoveDoubt {
   readonly code: string
   readonly why: string
+  /** With these names in `drainNodes.ignore`, it would not count. */
+  readonly names?: readonly string[] | undefined
 }
 
 export interface FailingPod {
   readonly workload: WorkloadId
   readonly pod: string
-  /** Ends that pod, so that its successor can choose another node. */
-  readonly command: readonly string[]
 }
 
 /** What a drain has left. */
@@ -58,6 +74,8 @@ export interface DrainAccount extends Pick<NodeDrain, 'selector' | 'to'> {
   readonly areProtected: boolean
   /** How many workloads have had a pod on the emptied nodes. */
   readonly movedWorkloads: number
+  /** The first of those whose pods have all found another node. */
+  readonly moved?: readonly WorkloadId[] | undefined
   /** The moved workloads that have a Pending pod. */
   readonly waiting: readonly WorkloadId[]
   /** The pods that the emptied nodes still have, for example because the job skips them. Missing if there are none. */
@@ -68,8 +86,14 @@ export interface DrainAccount extends Pick<NodeDrain, 'selector' | 'to'> {
   readonly elsewhere?: readonly WorkloadId[] | undefined
   /** Only for a move that is done: how many workloads run on the new nodes, and for how long noderoll has watched. */
   readonly watched?: { readonly workloads: number; readonly seconds: number } | undefined
-  /** Only for a move that is done. An empty list is the all-clear: the old nodes can be deleted. */
+  /** Only for a move that is done. Without any, its result has `allClear`. */
   readonly doubts?: readonly MoveDoubt[] | undefined
+  /** The names whose doubts `drainNodes.ignore` has dismissed. Missing if there are none. */
+  readonly ignored?: readonly string[] | undefined
+  /** The CronJobs that noderoll has not seen run on a new node. Missing if there are none. */
+  readonly unseenJobs?: readonly string[] | undefined
+  /** What it could not test on the new nodes. Missing if there is nothing. */
+  readonly untested?: readonly string[] | undefined
   /** The commands that repeat the job, and that take a move back. */
   readonly command?: readonly string[] | undefined
   readonly wayBack?: readonly string[] | undefined

@@ -4,7 +4,7 @@ import type { NodeTest } from './test-pod.js'
 
 /**
  * What a node offered before its change, or what the old nodes of a group have in common. A node is back in service
- * when it offers this again (docs/adr/0028). A missing field is unknown, as in the offers that releases stored.
+ * when it offers this again (docs/adr/0028). A missing field is unknown.
  */
 export interface Offer {
   /** The node may have these taints again. */
@@ -47,7 +47,7 @@ export interface OfferedDaemonSet {
 export interface HostOffer {
   readonly bootId: string
   readonly services: readonly string[]
-  /** The enabled services that had done their work without a process, such as a firewall. Versions up to 0.11.0 omit this field. */
+  /** The enabled services that had done their work without a process, such as a firewall. */
   readonly oneshots?: readonly string[] | undefined
   readonly mounts: readonly string[]
 }

@@ -78,13 +78,13 @@ export type Phase = 'starting' | 'waiting' | 'paused' | 'rolling' | 'releasing' 
 /** The result of the query `progress`. Each list has at most 100 entries. */
 export interface Progress {
   readonly cluster: string
-  /** What the rollout does. Missing until it has a plan, and for older noderoll versions. */
+  /** What the rollout does. Missing until it has a plan. */
   readonly change?: ChangeDescription
-  /** Only if the query has asked for it. Older noderoll versions do not set this field. */
+  /** Only if the query has asked for it. */
   readonly log?: StepLog
   readonly phase: Phase
-  /** Set in the phase `ended`. Missing for older noderoll versions. */
-  readonly outcome?: 'done' | 'stored' | 'cancelled' | 'failed' | undefined
+  /** Set in the phase `ended`. */
+  readonly outcome?: 'done' | 'incomplete' | 'stored' | 'cancelled' | 'failed' | undefined
   /** Only if a "done" includes a small loss. */
   readonly lostPods?: readonly LostPods[] | undefined
   /** Only for a "done", if the plan has named a loss of data. */
@@ -97,8 +97,8 @@ export interface Progress {
   readonly nodes: readonly NodeProgress[]
   readonly pools: readonly PoolCounts[]
   readonly done: { readonly count: number; readonly names: readonly string[] }
-  /** How many nodes have not begun. Missing for older noderoll versions. */
-  readonly toGo?: number | undefined
+  /** How many nodes have not begun. */
+  readonly toGo: number
   readonly skipped: readonly Skip[]
   /** Warnings of the plan, for example that noderoll reduced `maxUnavailable`. */
   readonly notes: readonly string[]
@@ -125,4 +125,9 @@ export function expectedEnd(startedAtMs: number, nowMs: number, doneNodes: numbe
   if (doneNodes === 0) return null
   const perNode = (nowMs - startedAtMs) / doneNodes
   return new Date(nowMs + perNode * leftNodes).toISOString()
+}
+
+/** True if a rollout has run to its end without a failure. It may have left something out. */
+export function hasFinished(outcome: string | undefined): boolean {
+  return outcome === 'done' || outcome === 'incomplete'
 }

@@ -72,6 +72,7 @@ export interface BootstrapRecord {
 
 /** The last request that changed settings. An undo goes back to its `from`, also after the change is closed. */
 export interface LastChange {
+  readonly mayLoseData?: readonly string[] | undefined
   readonly rollout: string
   readonly at: string
   readonly pools: Readonly<Record<string, SettingsChange>>
@@ -103,7 +104,7 @@ export interface ClusterRecord {
   readonly rollout: string | null
   readonly pools: Readonly<Record<string, StoredPool>>
   readonly poolOrder: readonly string[]
-  /** By pool. Versions up to 0.10.0 do not set this field. */
+  /** By pool. */
   readonly unasked?: Readonly<Record<string, Unasked>> | undefined
   readonly capacity: Capacity | null
   readonly lastError: string | null
@@ -113,11 +114,11 @@ export interface ClusterRecord {
   readonly lastForced: Forced | null
   /** Average time for one node, by pool. The plan uses it to estimate the duration of a rollout. */
   readonly nodeSeconds: Readonly<Record<string, number>>
-  /** The groups whose machines noderoll is replacing, by group id. Older noderoll versions do not set this field. */
+  /** The groups whose machines noderoll is replacing, by group id. */
   readonly groups?: Readonly<Record<string, GroupRecord>> | undefined
   /** By group id. Missing if no group has a hash of its bootstrap data. */
   readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
-  /** The open changes. Missing until this version has stored one. `changesOf` also reads those of releases. */
+  /** The open changes. Missing until a rollout has stored one. Read them with `changesOf`. */
   readonly changes?: readonly Change[] | undefined
   /** What remains of the changes that have closed without their skipped nodes (`change/closed.ts`). */
   readonly closedChanges?: readonly Change[] | undefined

@@ -1,5 +1,6 @@
 import type { Remedy } from '../findings/remedy.js'
 import type { BatchNode } from './batch.js'
+import type { OtherCause } from './other-cause.js'
 
 export interface Approval {
   readonly stage: string
@@ -162,7 +163,6 @@ export interface Harm {
   readonly why: string
   /** Set for a workload whose pods fail on a changed node. */
   readonly failsOnChanged?: true
-  /** Set in a move for a workload that is down, and finds no node while the old ones are cordoned. */
-  readonly needsOldNodes?: true
+  readonly doubt?: OtherCause | undefined
   readonly remedies?: readonly Remedy[]
 }

@@ -11,8 +11,6 @@ export type PodCheck = (typeof POD_CHECKS)[number]
 /** What a test pod has shown on one node. */
 export interface NodeTest {
   readonly passed: readonly PodCheck[]
-  /** Further passed checks of a stored test. Version 0.11.0 cannot read a record that has their names in `passed`. */
-  readonly alsoPassed?: readonly string[] | undefined
   /** Which checks are missing, and why. */
   readonly gap?: string | undefined
 }
@@ -30,13 +28,19 @@ export interface Probe {
  */
 export type TestPodState =
   | { readonly kind: 'reported'; readonly passed: readonly PodCheck[]; readonly failed: readonly PodCheck[] }
-  | { readonly kind: 'waiting' | 'cannotPull' | 'broken'; readonly why: string }
+  | { readonly kind: 'waiting' | 'cannotPull' | 'broken'; readonly why: string; readonly isFull?: true }
   | { readonly kind: 'refused'; readonly why: string; readonly webhook?: 'down' | 'silent' | undefined }
 
 export interface ClusterDns {
   readonly service: string | undefined
   /** The pods that have a node. Only a Ready pod has an `address`. */
-  readonly pods: readonly { readonly node: string; readonly address: string | undefined; readonly ageSeconds: number }[]
+  readonly pods: readonly {
+    readonly node: string
+    readonly address: string | undefined
+    readonly ageSeconds: number
+    /** Missing for 53. */
+    readonly port?: number
+  }[]
 }
 
 /** The nodes that a rollout with `verify.testPod` has verified. */

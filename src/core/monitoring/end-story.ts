@@ -30,7 +30,7 @@ export function goodEnd(
 ): Stop {
   const now = sayCourse(seconds, applications)
   if (drain) {
-    const details = [`${sayDrained(drain)}.`, ...drainVerdictLines(drain).map((line) => line.replace(/^- /, ''))]
+    const details = [`${sayDrained(drain)}.`, ...drainVerdictLines(drain, { bullet: '', allClear: true })]
     return { down: null, now, parts: [], details, remedies: waysAfterDone(drain) }
   }
 
@@ -39,7 +39,7 @@ export function goodEnd(
   return { down: null, now, parts: [], details, remedies: applications?.remedies ?? [] }
 }
 
-/** What is still down comes first. An older worker reports no time. Empty if nothing is known. */
+/** What is still down comes first. Empty if nothing is known. */
 export function sayCourse(seconds: number | undefined, applications: Ended['applications']): string {
   const took = seconds === undefined ? [] : [`It took ${sayTimeSpan(seconds)}`]
   const lines = applicationLines(applications)

@@ -1,6 +1,8 @@
 import { leftToRoll, type PoolCounts } from '../model/batch.js'
+import type { ChangeDescription } from '../model/description.js'
 import { butLostPods } from '../model/lost-pods.js'
 import { isEnded, type Progress } from '../model/progress.js'
+import { wordsFor } from '../text/job-words.js'
 import { counted } from '../text/lists.js'
 
 /** Summarizes the progress, for example `rolling worker, 10 nodes in progress, 30 done, 260 to go`. */
@@ -14,9 +16,7 @@ export function headline(progress: Progress, hasBars = false): string {
     ...(running === 0 ? [] : [`${counted(running, 'node')} in progress`]),
     // The bars also count the nodes of earlier attempts, so a second number would contradict them.
     ...(hasBars ? [] : [`${done.count} done`]),
-    ...(pools.length === 0
-      ? []
-      : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress, running)]),
+    ...(pools.length === 0 ? [] : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress)]),
     ...(paused && phase !== 'paused' && !isEnding ? ['pause requested'] : []),
     ...(cancelRequested === 'no' || progress.outcome ? [] : ['cancel requested']),
   ]
@@ -34,16 +34,16 @@ function sayPhase(progress: Progress): string {
   return progress.phase === 'waiting' && isPastLastNode(progress) ? 'checking the result' : progress.phase
 }
 
-function sayToGo({ pools, skipped, toGo }: Progress, running: number): string {
+function sayToGo({ pools, skipped, toGo, change }: Progress): string {
   // The list of skipped nodes can be incomplete, and can contain nodes that are up to date.
-  if (skipped.length > 0) return sayOutOfDate(pools)
+  if (skipped.length > 0) return sayOutOfDate(pools, change)
   const others = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0) - leftToRoll(pools)
-  return `${toGo ?? Math.max(0, leftToRoll(pools) - running)} to go${others === 0 ? '' : `, ${others} left out`}`
+  return `${toGo} to go${others === 0 ? '' : `, ${others} left out`}`
 }
 
 /** Counts all out-of-date machines, and those that this rollout leaves as they are. */
-export function sayOutOfDate(pools: readonly PoolCounts[]): string {
+export function sayOutOfDate(pools: readonly PoolCounts[], change?: ChangeDescription): string {
   const all = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
   const others = all - leftToRoll(pools)
-  return `${all} out of date${others === 0 ? '' : ` (${others} not in this rollout)`}`
+  return `${all} ${wordsFor(change).outOfDate}${others === 0 ? '' : ` (${others} not in this rollout)`}`
 }

@@ -4,8 +4,9 @@ import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../findings/reader
 import type { PoolCounts, Skip } from '../model/batch.js'
 import type { ChangeDescription } from '../model/description.js'
 import { butLostPods } from '../model/lost-pods.js'
-import { type Progress, sayStep } from '../model/progress.js'
+import { hasFinished, type Progress, sayStep } from '../model/progress.js'
 import type { Stop } from '../remedies/stop.js'
+import { type JobWords, wordsFor } from '../text/job-words.js'
 import { bounded, counted, sayReasons } from '../text/lists.js'
 import { inWebUi } from '../text/printable.js'
 import { headline } from './headline.js'
@@ -30,7 +31,12 @@ export function progressMarkdown(progress: Progress, reader: Reader = ANY_NODERO
       lines.push(row([node, sayStep(step), shortUtc(since), sayReasons(waitsFor, FEW_REASONS)]))
     }
   }
-  return [...lines, '', ...progress.pools.map((pool) => `- ${sayPool(pool)}`), ...noteLines(progress)].join('\n')
+  return [
+    ...lines,
+    '',
+    ...progress.pools.map((pool) => `- ${sayPool(pool, wordsFor(progress.change))}`),
+    ...noteLines(progress),
+  ].join('\n')
 }
 
 /** The same for a rollout that has ended. `end` already says which nodes have changed. */
@@ -42,8 +48,8 @@ export function endMarkdown(
   leftCordoned: readonly Skip[],
 ): string {
   const { cluster, outcome, done, lostPods, change } = progress
-  const isDone = outcome === 'done'
-  const rolled = `done, ${counted(done.count, 'node')} ${change?.isUndo ? 'rolled back' : 'rolled'}${butLostPods(lostPods)}${andLostData(progress.lostData)}`
+  const isDone = hasFinished(outcome)
+  const rolled = `${outcome}, ${counted(done.count, 'node')} ${change?.isUndo ? 'rolled back' : 'rolled'}${butLostPods(lostPods)}${andLostData(progress.lostData)}`
   // The page can be opened days later, so it says when the account was true.
   const what = isDone ? rolled : `${outcome === 'cancelled' ? outcome : 'stopped'}, ${shortUtc(at)} UTC`
   return [
@@ -55,7 +61,7 @@ export function endMarkdown(
 }
 
 function changeLine(change: ChangeDescription): string {
-  return `change: ${inWebUi(sayChange(change))}`
+  return `${change.drain ? '' : 'change: '}${inWebUi(sayChange(change))}`
 }
 
 function noteLines({ skipped, notes }: Progress): string[] {
@@ -79,8 +85,8 @@ function shortUtc(iso: string): string {
 /** Maximum number of reasons for one node. The progress must be short, because the Web UI sends it in a URL. */
 const FEW_REASONS = 3
 
-function sayPool({ pool, machines, outOfDate, unavailable, rolled }: PoolCounts): string {
-  const others = unavailable === 0 ? '' : `, ${unavailable} unavailable`
+function sayPool({ pool, machines, outOfDate, unavailable, rolled }: PoolCounts, words: JobWords): string {
+  const others = unavailable === 0 ? '' : `, ${unavailable} ${words.unavailable}`
   const scope = rolled === false ? ', not in this rollout' : ''
-  return `pool ${inWebUi(pool)}: ${outOfDate} of ${machines} machines out of date${scope}${others}`
+  return `pool ${inWebUi(pool)}: ${outOfDate} of ${machines} machines ${words.outOfDate}${scope}${others}`
 }

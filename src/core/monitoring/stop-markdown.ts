@@ -4,7 +4,7 @@
 import type { Reader } from '../findings/reader.js'
 import { adviceOf } from '../findings/remedy.js'
 import type { Stop } from '../remedies/stop.js'
-import { shortLabel, shownWays } from '../remedies/ways-out.js'
+import { shownWays } from '../remedies/ways-out.js'
 import { inWebUi, printableLine } from '../text/printable.js'
 
 /** The Web UI keeps each line break. Markdown's own, with two spaces, would count twice. */
@@ -21,7 +21,7 @@ export function stopMarkdown(title: string, { now, parts, details, remedies }: S
   const { first, others } = shownWays(remedies)
   const shown = [...first, ...others]
   const ways = adviceOf(shown, reader).map(({ text, commands }, at) => {
-    const label = commands.length > 0 && shown[at] && shortLabel(shown[at])
+    const label = commands.length > 0 && shown[at]?.label
     const code = commands.map(codeLine)
     return label ? `**${label}:** ${code.join(LINE_BREAK)}` : [inWebUi(text), ...code].join(LINE_BREAK)
   })

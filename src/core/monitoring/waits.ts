@@ -4,7 +4,7 @@ import type { Progress } from '../model/progress.js'
 const WAYS_ON: Readonly<Partial<Record<Hold['kind'], string>>> = { pause: 'continue', approval: 'approve' }
 
 /** Says what the whole rollout waits for. `command` ends a hold, and needs a line of its own. */
-export function sayWaits({ hold, waitsFor }: Pick<Progress, 'hold' | 'waitsFor'>): {
+export function sayWaits({ hold, waitsFor, change }: Pick<Progress, 'hold' | 'waitsFor' | 'change'>): {
   readonly lines: string[]
   readonly command: string | null
 } {
@@ -17,7 +17,7 @@ export function sayWaits({ hold, waitsFor }: Pick<Progress, 'hold' | 'waitsFor'>
     ...(warning === undefined ? [] : [warning]),
     until === null ? reason : `${reason} until ${sayMoment(Date.parse(until))}`,
     ...details,
-    ...(command === null ? [] : [`To ${WAYS_ON[kind] ?? 'end the rollout'}, run:`]),
+    ...(command === null ? [] : [`To ${WAYS_ON[kind] ?? (change?.drain ? 'cancel' : 'end the rollout')}, run:`]),
   ]
   return { lines, command }
 }

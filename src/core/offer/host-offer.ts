@@ -8,14 +8,7 @@ import { asOperand } from '../text/shell-word.js'
  * - `idle`: it has ended normally, waits for a request, or is removed.
  */
 export type ServiceState =
-  | 'running'
-  | 'restarted'
-  | 'starting'
-  | 'failed'
-  | 'skipped'
-  | 'notStarted'
-  | 'finished'
-  | 'idle'
+  'running' | 'restarted' | 'starting' | 'failed' | 'skipped' | 'notStarted' | 'finished' | 'idle'
 
 /** What runs on a host at one moment, apart from its pods. */
 export interface HostState {

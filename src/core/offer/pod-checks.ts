@@ -45,10 +45,13 @@ export function runsLinux({ labels }: NodeRecord): boolean {
 /** Returns what a pod on `node` can try now. A DNS pod on the same node would hide a broken tunnel. */
 export function probesOf(checks: readonly PodCheck[], node: string, dns: ClusterDns, image: string): Probe[] {
   const remote = dns.pods.flatMap((pod) => (pod.node === node ? [] : (pod.address ?? []))).slice(0, MOST_DNS_PODS)
+  const port = dns.pods[0]?.port
+  const withPort = (address: string): string =>
+    port ? `${address.includes(':') ? `[${address}]` : address}:${port}` : address
   const targets: Record<PodCheck, readonly string[]> = {
     start: [],
     dns: remote.length > 0 && dns.service ? [dns.service] : [],
-    pod: remote,
+    pod: remote.map(withPort),
     mtu: remote,
     api: [''],
     resolver: [registryOf(image)],
@@ -94,14 +97,11 @@ export function testBeforeChange(passed: readonly PodCheck[], failed: readonly P
   const unasked = missing.filter((check) => !failed.includes(check))
   const why = unasked.includes('pod') ? 'no other node ran a DNS pod' : 'noderoll did not find it'
   const broken = missing.filter((check) => failed.includes(check))
-  const first = { passed: passed.filter((check) => check !== 'mtu') }
-  const test = without(without(first, unasked, why), broken, 'that failed before the change')
-  return passed.includes('mtu') ? { ...test, alsoPassed: ['mtu'] } : test
-}
-
-/** Returns a stored test with all its known checks in `passed`. */
-export function inOneList({ alsoPassed = [], ...test }: NodeTest): NodeTest {
-  return { ...test, passed: POD_CHECKS.filter((check) => test.passed.includes(check) || alsoPassed.includes(check)) }
+  return without(
+    without({ passed: POD_CHECKS.filter((check) => passed.includes(check)) }, unasked, why),
+    broken,
+    'that failed before the change',
+  )
 }
 
 export function sayFaultIn(state: TestPodState): string | null {

@@ -1,9 +1,16 @@
-import { type Finding, warning } from '../findings/finding.js'
+import { type Finding, refusal } from '../findings/finding.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 
 /** The spec accepts a URL, because rollouts with one have worked, although without their test. */
-export function testImageWarnings(image: string | undefined): Finding[] {
+export function testImageRefusals(image: string | undefined): Finding[] {
   const name = image?.split('://')[1]
   if (name === undefined) return []
   const reason = `verify.testPod.image: ${image} is a URL, so no test pod can start`
-  return [warning('testImageIsUrl', 'verify.testPod.image', reason, `write ${name}`)]
+  return [refusal('testImageIsUrl', 'verify.testPod.image', reason, `write ${name}`)]
 }
+
+export const WITHOUT_TEST: Remedy = risky('relax', {
+  text: 'set verify.testPod to false',
+  spec: { verify: { testPod: false } },
+  risk: 'a node with a broken network can pass as healthy',
+})

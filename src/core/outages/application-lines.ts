@@ -1,16 +1,17 @@
 import type { Applications, FailedPod, Outages, PodFailure, WorkloadOutage } from '../model/applications.js'
 import { union } from '../model/change.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { withoutKind } from '../model/workload-state.js'
 import { sayNames } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
-import { isDaemonSet, withoutKind } from '../workloads/workload.js'
+import { isDaemonSet } from '../workloads/workload.js'
 
 /** Says what the applications have gone through in a rollout that is done. */
 export function applicationLines(applications: Applications | undefined): string[] {
   if (applications === undefined) return []
   const harm = sayHarm(applications)
-  const lines = [...(harm ? [harm] : []), ...failedPodLines(applications), ...outageLines(applications)]
-  return lines.length > 0 ? lines : ['Nothing went down']
+  const lines = [...(harm ? [harm] : []), ...failedPodLines(applications), ...outageLines(applications, true)]
+  return lines.length > 0 || applications.lost ? lines : ['Nothing went down']
 }
 
 export function hasHarm(applications: Applications | undefined): boolean {
@@ -88,8 +89,8 @@ function sayOutage(outage: WorkloadOutage, outages: Outages): string {
 }
 
 /** Names the outages of the change that have ended, except those of the failed pods. */
-export function outageLines(applications: Applications): string[] {
-  const { outages, failedPods = [], earlierOutages = [] } = applications
+export function outageLines(applications: Applications, namesDataElsewhere = false): string[] {
+  const { lost = { data: [], pods: [] }, outages, failedPods = [], earlierOutages = [] } = applications
   const { count, unplanned, isPartial, workloads } = outages
   const told = [...stillDown(applications), ...failedPods.map(({ workload }) => workload)]
   const sayUntold = (title: string, some: readonly WorkloadOutage[], all: number): string | false => {
@@ -101,6 +102,8 @@ export function outageLines(applications: Applications): string[] {
   const title = planned.every(({ isPlanned }) => isPlanned) ? 'Down as planned' : 'Down for a time'
   const earlier = earlierOutages.filter((id) => !told.includes(id)).map(withoutKind)
   return [
+    lost.data.length > 0 && !namesDataElsewhere && `Lost their data: ${sayNames(lost.data, 3)}`,
+    lost.pods.length > 0 && `Ended for good: ${sayNames(lost.pods, 3)}`,
     sayUntold('Down unexpectedly', surprises, unplanned),
     sayUntold(title, planned, count - unplanned),
     earlier.length > 0 && `Down in earlier attempts: ${sayNames(earlier, 3)}`,

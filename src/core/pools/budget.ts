@@ -1,5 +1,6 @@
 import type { Batch, Position, RunningNode } from '../model/batch.js'
 import { type Member, nameOf } from '../model/member.js'
+import { DRAIN_POOL } from '../model/node-drain.js'
 import type { MaxUnavailable, PoolSpec } from '../model/pool.js'
 import type { ClusterRecord } from '../model/record.js'
 import { counted, sayNames } from '../text/lists.js'
@@ -13,10 +14,13 @@ export interface Clamp {
   readonly clamped: string | null
 }
 
-/** Returns how many workers of a pool may be unavailable: at least 1, and fewer than all workers (CKS-09). */
-export function unavailableClamp(maxUnavailable: MaxUnavailable, workers: number): Clamp {
+/**
+ * Returns how many workers of a pool may be unavailable: at least 1, and fewer than all workers (CKS-09).
+ * The pool of a drain has only the nodes that must become empty, so none of them has to stay in service.
+ */
+export function unavailableClamp(maxUnavailable: MaxUnavailable, workers: number, pool?: string): Clamp {
   const asked = countOf(maxUnavailable, workers, Math.floor)
-  const count = Math.max(1, Math.min(asked, workers - 1))
+  const count = Math.max(1, Math.min(asked, pool === DRAIN_POOL ? workers : workers - 1))
   if (count === asked) return { count, clamped: null }
   const why = `because the pool has ${counted(workers, 'worker')}`
   return { count, clamped: `noderoll uses maxUnavailable ${count} instead of ${sayLimit(maxUnavailable)}, ${why}` }
@@ -46,7 +50,7 @@ export interface Fleet {
 export function clampOf({ pools, members }: Fleet, position: Position, poolName: string): Clamp {
   const own = pools.find(({ name }) => name === poolName)?.maxUnavailable
   const workers = members.filter(({ pool }) => pool === poolName).length
-  return unavailableClamp(position.maxUnavailable[poolName] ?? own ?? { count: 1 }, workers)
+  return unavailableClamp(position.maxUnavailable[poolName] ?? own ?? { count: 1 }, workers, poolName)
 }
 
 /** True if the machine is not running, or if its node is missing, not Ready, cordoned or announced (CKS-09). */

@@ -1,5 +1,6 @@
 import { matchMachines, type PoolSelection } from '../cluster/membership.js'
 import { compareNames } from '../cluster/order.js'
+import { groupPairs } from '../model/group-by.js'
 import { hasOffering, type Machine, type MachineType } from '../model/machine.js'
 import type { PooledMachine } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
@@ -56,11 +57,12 @@ export function refittedPools(
   const { type, select } = pool
   const hasGroup = members.some(({ machine }) => machine.group !== undefined)
   if (select.kind === 'labels' || type === 'etcd' || hasGroup || members.length === 0) return [pool]
-  const byKind = new Map<string, string[]>()
-  for (const { node, machine } of members) {
-    const kind = sizes.some((size) => hasOffering(machine, size)) ? '' : kindOf(node, machine)
-    byKind.set(kind, [...(byKind.get(kind) ?? []), machine.name])
-  }
+  const byKind = groupPairs(
+    members.map(({ node, machine }) => [
+      sizes.some((size) => hasOffering(machine, size)) ? '' : kindOf(node, machine),
+      machine.name,
+    ]),
+  )
   const [own = [], ...others] = [...byKind]
     .sort(([a, first], [b, second]) => Number(b === '') - Number(a === '') || second.length - first.length)
     .map(([, names]) => names.sort(compareNames))

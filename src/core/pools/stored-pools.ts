@@ -26,7 +26,7 @@ export function poolsOfVms(record: ClusterRecord): ClusterRecord {
   return withSelectors(record, (name, { type, select, settings }) => {
     if (isOfHosts(settings)) return null
     if (!isRoleSelector(select)) return select
-    // Up to 0.10.0, a job on hosts has replaced the selector of a pool, and kept its settings.
+    // A stored pool can have the selector of a role beside the settings of its VMs.
     return type === 'control' && name === type ? { kind: 'controlPlaneRole' } : null
   })
 }
@@ -63,7 +63,7 @@ export function unaskedIn(
   return job || SETTINGS.some((setting) => seen[setting] !== null) ? { seen, ...job } : undefined
 }
 
-/** An older version can have changed the pool since. */
+/** Another client can have changed the pool since. */
 function jobOf(record: ClusterRecord, name: string): Unasked['job'] {
   const job = record.unasked?.[name]?.job
   const hasSettings = SETTINGS.some((setting) => askedSettings(record, name)[setting] !== null)

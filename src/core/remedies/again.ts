@@ -6,7 +6,6 @@ import type { LastStop } from '../model/last-stop.js'
 import type { JobSpec } from '../model/spec.js'
 import { accessEntryOf } from '../model/task.js'
 import { changesOfStop } from './last-stop.js'
-import { withWorkflows } from './older-sentences.js'
 import { type Ended, type Stop, stopOf } from './stop.js'
 import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
 
@@ -75,7 +74,7 @@ function withCommand(remedies: readonly Remedy[], command: readonly string[] | u
   })
 }
 
-/** Returns the ways out of a failed rollout, also of an older worker. Without `command`, it takes that of the open change. */
+/** Returns the ways out of a failed rollout. Without `command`, it takes that of the open change. */
 export function nextSteps(
   stopped: Stopped & { readonly remedies?: readonly Remedy[] },
   command?: readonly string[],
@@ -83,7 +82,7 @@ export function nextSteps(
   const { change, undone, openChanges = [], remedies = waysOut(stopped) } = stopped
   const own = openChanges.filter((one) => !isBeside(change, one) && change?.pools.some(({ pool }) => pool === one.pool))
   const same = own.some(({ hasFailedPods }) => hasFailedPods) ? command && withoutStrict(command) : command
-  return withCommand(withWorkflows(remedies), same ?? (undone === undefined ? sharedCommand(own) : undefined))
+  return withCommand(remedies, same ?? (undone === undefined ? sharedCommand(own) : undefined))
 }
 
 /** Returns the stored account of the last stop, with the nodes and the ways on of today. */

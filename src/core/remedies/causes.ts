@@ -1,10 +1,9 @@
+import { groupBy } from '../model/group-by.js'
 import type { NodeFailure } from '../model/last-stop.js'
 import { sayNames } from '../text/lists.js'
+import { mentions, withoutFullStop, withoutName } from '../text/sentences.js'
 
 const MOST_CAUSES = 10
-/** A mark and an open change store only the start of a long reason. */
-const COMPARED_LENGTH = 200
-
 export interface StopCause {
   readonly reason: string
   /** The state of its first node. */
@@ -15,15 +14,10 @@ export interface StopCause {
 
 /** Joins the failures that differ only in the name of their node. */
 export function causesOf(failed: readonly NodeFailure[], cluster: string): StopCause[] {
-  const alike = new Map<string, [NodeFailure, ...NodeFailure[]]>()
-  for (const one of failed) {
-    const key = JSON.stringify(`${one.reason}\n${one.outcome}`.split(one.node))
-    const earlier = alike.get(key)
-    alike.set(key, earlier ? [...earlier, one] : [one])
-  }
+  const alike = groupBy(failed, ({ node, reason, outcome }) => withoutName(`${reason}\n${outcome}`, node))
   const groups = [...alike.values()]
   const causes = groups.slice(0, MOST_CAUSES).map(([first, ...others]): StopCause => {
-    const reason = reasonOf(first, cluster).replace(/[.\s]+$/, '')
+    const reason = withoutFullStop(reasonOf(first, cluster))
     const { outcome } = first
     return {
       reason,
@@ -44,15 +38,10 @@ function namesOf(failed: readonly NodeFailure[]): string {
 
 /** A node that has found failing workloads is not their cause, so it must not stand in front. */
 export function reasonOf({ node, reason, type }: NodeFailure, cluster: string): string {
-  return node === cluster || reason.includes(node) || type === 'WorkloadsUnhealthy' ? reason : `${node}: ${reason}`
+  return node === cluster || mentions(reason, node) || type === 'WorkloadsUnhealthy' ? reason : `${node}: ${reason}`
 }
 
 /** For a place that has only one line. */
 export function sayCause({ reason, state, others }: StopCause): string {
   return [reason, state && `State: ${state}`, others].filter(Boolean).join('. ')
-}
-
-/** True if the text already gives this reason. */
-export function repeats(text: string, reason: string): boolean {
-  return text.includes(reason.replace(/[.\s]+$/, '').slice(0, COMPARED_LENGTH))
 }

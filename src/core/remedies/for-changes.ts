@@ -6,6 +6,7 @@ export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { un
 export const UNDO: Remedy = {
   kind: 'undo',
   text: 'go back to the last good settings',
+  label: 'Go back',
   command: ['noderoll', 'undo', '--file', 'SPEC'],
   workflow: UNDO_ROLLOUT,
 }

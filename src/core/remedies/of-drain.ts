@@ -1,15 +1,18 @@
 // What a drain says at its end. It has no open change, so it has neither an undo nor a failure to accept.
 
-import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
+import { type Remedy, risky, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
 import type { Applications } from '../model/applications.js'
+import { union } from '../model/change.js'
 import { type DrainAccount, isMove } from '../model/node-drain.js'
 import type { SomeNodes } from '../model/nodes-so-far.js'
+import { withoutKind } from '../model/workload-state.js'
 import { hasHarm } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
+import { capitalized } from '../text/sentences.js'
 import { sayTimeSpan } from '../time/time-span.js'
-import { withoutKind } from '../workloads/workload.js'
 
 const FEW_NODES = 5
+const MOST_IGNORED = 10
 const PROTECTED = 'protected from scale-down until the next job or noderoll release'
 
 const TEXTS = {
@@ -18,13 +21,13 @@ const TEXTS = {
   'Check again': 'deal with each doubt, then start the same drain again',
   'Go back': 'move the pods back to the old nodes',
   'To use again': 'give the emptied nodes back',
+  'Or ignore': 'start the same drain again, without the doubts about these names',
   'Or dismiss': 'end the protection of the old nodes, if no doubt matters',
 }
 
-export const DRAIN_LABELS: readonly [text: string, label: string][] = Object.entries(TEXTS).map(([label, text]) => [
-  text,
-  label,
-])
+function way(label: keyof typeof TEXTS): Pick<Remedy, 'label' | 'text'> {
+  return { label, text: TEXTS[label] }
+}
 
 interface EndedDrain {
   readonly drain: DrainAccount
@@ -37,17 +40,14 @@ export function waysAfterDrain(
   { drain, applications, failed = [] }: EndedDrain,
   ofSteps: readonly Remedy[] = [],
 ): Remedy[] {
-  const isOfMachines = ({ kind, text }: Remedy): boolean =>
-    kind === 'skip' || kind === 'undo' || /quarantine/.test(text)
-  const [first, ...later] = safestFirst(ofSteps.filter((one) => !isOfMachines(one)))
-  const again = {
-    workflow: SAME_ROLLOUT,
-    ...(drain.command && { [first?.command ? 'retry' : 'command']: drain.command }),
-  }
-  const isCure = first?.kind === 'repair'
+  const [first, ...later] = safestFirst(ofSteps.filter(({ kind }) => kind !== 'skip' && kind !== 'undo'))
+  const timeout: string | undefined = first?.isCure && Object(first.spec?.drain).timeout
+  const command = drain.command && [...drain.command, ...(timeout ? ['--timeout', timeout] : [])]
+  const again = { workflow: SAME_ROLLOUT, ...(command && { [first?.command ? 'retry' : 'command']: command }) }
+  const isCure = first !== undefined && (first.kind === 'repair' || first.isCure)
   const usual: Remedy = {
     kind: failed.length > 0 ? 'repair' : 'retry',
-    text: TEXTS[failed.length > 0 ? 'After a repair' : 'Continue'],
+    ...way(failed.length > 0 ? 'After a repair' : 'Continue'),
   }
   const on: Remedy[] = isCure
     ? [{ ...first, text: `${first.text}, then start the same drain again`, ...again }]
@@ -64,18 +64,27 @@ export function waysAfterDone(drain: DrainAccount): Remedy[] {
   return [
     {
       kind: 'repair',
-      text: TEXTS['Check again'],
+      ...way('Check again'),
       workflow: SAME_ROLLOUT,
       ...(drain.command && { command: drain.command }),
     },
     ...waysBackOf(drain),
+    ...ignoring(drain),
     {
       kind: 'release',
-      text: TEXTS['Or dismiss'],
+      ...way('Or dismiss'),
       command: ['noderoll', 'release', '--file', 'SPEC'],
       workflow: { type: 'releaseCluster' },
     },
   ]
+}
+
+function ignoring({ doubts = [], ignored = [], command }: DrainAccount): Remedy[] {
+  const names = union(doubts.flatMap(({ names = [] }) => names))
+  if (names.length === 0 || names.length > MOST_IGNORED) return []
+  const spec = { drainNodes: { ignore: [...ignored, ...names] } }
+  const again = command && { command: [...command, ...names.flatMap((name) => ['--ignore', name])] }
+  return [risky('accept', { ...way('Or ignore'), ...again, spec, risk: 'they may not work without the old nodes' })]
 }
 
 function waysBackOf(drain: DrainAccount): Remedy[] {
@@ -84,17 +93,13 @@ function waysBackOf(drain: DrainAccount): Remedy[] {
     const areMany = selector !== undefined && count > FEW_NODES && count === nodes.count
     return ['kubectl', 'uncordon', ...(areMany ? ['-l', selector] : names)]
   }
-  const restarts = (drain.failing ?? []).slice(0, FEW_NODES).map(({ command }) => command)
-  // The scheduler prefers an empty node, but moves no pod by itself.
-  if (restarts.length > 0 && emptied.count > 0)
-    return [{ kind: 'undo', text: TEXTS['Go back'], command: uncordon(emptied), further: restarts }]
   if (!isMove(drain))
-    return emptied.count > 0 ? [{ kind: 'undo', text: TEXTS['To use again'], command: uncordon(emptied) }] : []
+    return emptied.count > 0 ? [{ kind: 'undo', ...way('To use again'), command: uncordon(emptied) }] : []
   if (wayBack === undefined) return []
   const commands =
     cordoned.count === nodes.count ? { command: uncordon(cordoned), retry: wayBack } : { command: wayBack }
   const workflow = { ...SAME_ROLLOUT, fields: { job: { drainNodes: { selector: drain.to } } } }
-  return [{ kind: 'undo', text: TEXTS['Go back'], ...commands, workflow }]
+  return [{ kind: 'undo', ...way('Go back'), ...commands, workflow }]
 }
 
 /** Says in which state a stop or a cancel has left the nodes. */
@@ -114,29 +119,51 @@ export function sayEmptied(drain: DrainAccount): string {
 export function sayDrained(drain: DrainAccount): string {
   const { nodes, selector, movedWorkloads } = drain
   const which = selector && nodes.count !== 1 ? `${counted(nodes.count, 'node')} of ${selector}` : saySome(nodes)
+  if (nodes.count === 0 && isMove(drain) && !drain.watched)
+    return `nothing to move: each node of ${selector} has ${drain.to}`
   if (nodes.count === 0) return 'the selected nodes are gone'
   if (isMove(drain)) return `moved ${counted(movedWorkloads, 'workload')} from ${which}`
   return `${which} ${nodes.count === 1 ? 'is' : 'are'} ${drain.staying ? 'cordoned, but not empty' : 'empty and cordoned'}`
 }
 
-/** Returns the lines that follow it. Only a move without any doubt says that its old nodes can go. */
-export function drainVerdictLines(drain: DrainAccount): string[] {
-  const { waiting, staying, elsewhere, watched, doubts, to, selector } = drain
+/** Returns the lines that follow it. Only the end of a move says that its old nodes can go, because that goes stale. */
+export function drainVerdictLines(drain: DrainAccount, { bullet = '- ', allClear = false } = {}): string[] {
+  const { waiting, staying, moved = [], movedWorkloads, elsewhere, watched, doubts, to, selector } = drain
   if (watched === undefined || doubts === undefined)
     return [
+      ...(moved.length > 0
+        ? [
+            `Moved: ${sayNames(moved.map(withoutKind), FEW_NODES, staying || waiting.length > 0 ? moved.length : movedWorkloads)}.`,
+          ]
+        : []),
       ...(staying ? [`These pods stay: ${sayNames(staying)}.`] : []),
+      ...(drain.areProtected
+        ? ['A node with a local volume stays protected from scale-down until noderoll release.']
+        : []),
       ...(waiting.length > 0 ? [`A pod waits for the uncordon: ${sayNames(waiting.map(withoutKind))}.`] : []),
     ]
-  const outside = elsewhere ? [`Pods of ${sayNames(elsewhere.map(withoutKind))} run on other nodes than ${to}.`] : []
+  const { ignored, unseenJobs, untested = [] } = drain
+  const notes = [
+    elsewhere && `Pods of ${sayNames(elsewhere.map(withoutKind))} run on other nodes than ${to}.`,
+    ignored && `Ignored: ${sayNames(ignored, MOST_IGNORED)}.`,
+    ...untested.map((one) => `${capitalized(one)}.`),
+  ].filter((line) => line !== undefined)
   const time = watched.seconds > 0 ? `for ${sayTimeSpan(watched.seconds)}` : 'without a soak'
   const seen = `noderoll has watched ${counted(watched.workloads, 'workload')} on ${to} ${time}`
-  if (doubts.length === 0)
-    return [...outside, `${seen}, and found no fault. You can delete the old ${selector ? 'pool' : 'nodes'}.`]
+  if (doubts.length > 0)
+    return [
+      ...notes,
+      `${seen}. Keep the old nodes for now:`,
+      ...doubts.map(({ why }) => `${bullet}${why}`),
+      'They are cordoned, and protected from scale-down until an all-clear or noderoll release.',
+    ]
   return [
-    ...outside,
-    `${seen}. Keep the old nodes for now:`,
-    ...doubts.map(({ why }) => `- ${why}`),
-    'They are cordoned, and protected from scale-down until an all-clear or noderoll release.',
+    ...notes,
+    ...(unseenJobs ? [`These CronJobs have not run on the new nodes yet: ${sayNames(unseenJobs, MOST_IGNORED)}.`] : []),
+    ...(staying
+      ? [`These pods still run on the old nodes, and start again elsewhere without them: ${sayNames(staying)}.`]
+      : []),
+    `${seen}, and found no fault.${allClear ? ` You can delete the old ${selector ? 'pool' : 'nodes'}.` : ''}`,
   ]
 }
 

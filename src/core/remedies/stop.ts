@@ -10,13 +10,14 @@ import { type ChangeDescription, sayValue } from '../model/description.js'
 import type { ChangedNode, NodeFailure } from '../model/last-stop.js'
 import type { DrainAccount } from '../model/node-drain.js'
 import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.js'
+import type { OtherCause } from '../model/other-cause.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { withoutKind } from '../model/workload-state.js'
 import { failedPodLines, outageLines, sayHarm, stillDown } from '../outages/application-lines.js'
+import { type JobWords, wordsFor } from '../text/job-words.js'
 import { counted, sayNames } from '../text/lists.js'
-import { withoutKind } from '../workloads/workload.js'
+import { withoutFullStop } from '../text/sentences.js'
 import { causesOf, sayCause } from './causes.js'
-import { sayDoubt } from './doubt.js'
-import { inDrainWords } from './drain-words.js'
 import { sayEmptied } from './of-drain.js'
 import { safestWays, shownWays } from './ways-out.js'
 
@@ -61,20 +62,6 @@ export interface Ended {
 }
 
 export function stopOf(ended: Ended): Stop {
-  const stop = stopOfAnyJob(ended)
-  if (ended.drain === undefined) return stop
-
-  const parts = stop.parts.map(({ label, lines }) => ({ label, lines: lines.map(inDrainWords) }))
-  const remedies = (ended.remedies ?? []).map((one) => ({ ...one, text: inDrainWords(one.text) }))
-  return {
-    ...stop,
-    parts,
-    remedies,
-    details: stop.details.filter((line) => !line.startsWith('State: ')).map(inDrainWords),
-  }
-}
-
-function stopOfAnyJob(ended: Ended): Stop {
   const { cluster, failed = [], reason, applications, account, age, remedies = [] } = ended
   const ofPods = applications ? failedPodLines(applications) : []
   const isRepeated = ({ type = '' }: NodeFailure): boolean => ofPods.length > 0 && OF_PODS.includes(type)
@@ -94,18 +81,35 @@ function stopOfAnyJob(ended: Ended): Stop {
   return {
     ...stateOf(ended),
     parts: [
-      { label: 'Why', lines: [...why, ...more, ...sayDoubt(failed)] },
+      { label: 'Why', lines: [...why, ...more, ...sayDoubt(ended)] },
       ...(account?.soFar ? nodeParts(account.soFar, ended) : ofThisRollout(ended)),
       { label: 'Outages', lines: outages.length > 0 ? [outages.map(asSentence).join(' ')] : [] },
     ].filter(({ lines }) => lines.length > 0),
     details: [
       ...further,
-      ...(before.length > 0 ? [`Down, but not since this change: ${sayNames(before)}.`] : []),
-      ...union(causes.flatMap(({ state }) => (state && isStateDetail ? `State: ${state}.` : []))),
+      ...(before.length > 0 ? [`Down, but not since this ${wordsFor(ended).change}: ${sayNames(before)}.`] : []),
+      ...union(causes.flatMap(({ state }) => (state && isStateDetail && !ended.drain ? `State: ${state}.` : []))),
       ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),
     ],
-    remedies: safestWays(remedies, ended),
+    remedies: ended.drain ? remedies : safestWays(remedies, ended),
   }
+}
+
+/** A stop shortens its reasons. What speaks against the change as their cause must stay in sight. */
+function sayDoubt({ failed = [], drain }: Ended): string[] {
+  const doubts = union(failed.flatMap((one) => one.doubts ?? []).map((one) => sayOtherCause(one, wordsFor({ drain }))))
+  if (doubts.length === 0) return []
+  return [drain ? `${sayNames(doubts, 1)}.` : `The change may not be the cause: ${sayNames(doubts, 1)}.`]
+}
+
+function sayOtherCause({ workload, cause }: OtherCause, words: JobWords): string {
+  const server = words === wordsFor() ? '' : ', perhaps through a moved server'
+  const said = {
+    newTemplate: 'has a new pod template',
+    restarted: 'was restarted meanwhile',
+    failsElsewhere: `also fails on ${words.unchanged} nodes${server}`,
+  }
+  return `${withoutKind(workload)} ${said[cause]}`
 }
 
 /** For plain text without a screen. The other ways follow, because its reader may have no `noderoll status`. */
@@ -120,7 +124,7 @@ function sayPart({ label, lines }: Stop['parts'][number]): string {
   return `${label}: ${lines.join(' ')}`
 }
 
-function stateOf({ applications, failed = [], undone, age }: Ended): Pick<Stop, 'down' | 'now'> {
+function stateOf({ applications, failed = [], undone, age, drain }: Ended): Pick<Stop, 'down' | 'now'> {
   const unknown = (now: string): Pick<Stop, 'down' | 'now'> => ({ down: null, now })
   if (applications === undefined) return unknown('')
   const { others, doubtedNodes = [] } = applications
@@ -131,7 +135,7 @@ function stateOf({ applications, failed = [], undone, age }: Ended): Pick<Stop, 
     return unknown(age === 'checked' ? 'The affected pods are Ready now.' : 'noderoll could not check what is down.')
   // A gate can see errors that no probe sees.
   const mayBeOfGate = ({ type }: NodeFailure): boolean =>
-    type === 'GateFailed' || (type === 'SoakFailed' && undone === undefined && !applications.failedPods)
+    type === 'GateFailed' || (type === 'SoakFailed' && !drain && undone === undefined && !applications.failedPods)
   if (failed.some(mayBeOfGate)) return unknown('The pods are Ready, but may not work.')
   const nothing = others === 'up' ? 'Nothing' : 'Nothing new'
   return { down, now: age === 'stored' ? `${nothing} was down then.` : `${nothing} is down now.` }
@@ -163,7 +167,7 @@ function avoidedIn(applications: Ended['applications']): string[] {
   return avoided.length > 0 ? [`New pods avoid ${sayNames(avoided, 3)}.`] : []
 }
 
-/** An undo has closed the change, or the account is missing, as with an older worker or a failed cleanup. */
+/** An undo has closed the change, or the account is missing, as after a failed cleanup. */
 function ofThisRollout({ done, undone, drain, applications }: Ended): Stop['parts'] {
   if (drain) return [{ label: 'Emptied', lines: [[sayEmptied(drain), ...avoidedIn(applications)].join(' ')] }]
   const nodes = undone ?? done
@@ -194,5 +198,5 @@ function sayChanges({ changes, morePackages }: ChangedNode): string {
 }
 
 function asSentence(text: string): string {
-  return `${text.replace(/[.\s]+$/, '')}.`
+  return `${withoutFullStop(text)}.`
 }

@@ -5,7 +5,7 @@ import { union } from '../model/change.js'
 import type { ChangeDescription } from '../model/description.js'
 import type { DrainAccount } from '../model/node-drain.js'
 import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
-import { DRAIN_LABELS, waysAfterDrain } from './of-drain.js'
+import { waysAfterDrain } from './of-drain.js'
 import { waysBack } from './ways-back.js'
 
 /** The fields of a result that decide how the operator can go on. */
@@ -24,23 +24,13 @@ export interface Stopped {
 /** These checks find damage on the changed nodes. */
 const OF_CHANGED_NODES = ['VerifyFailed', 'SoakFailed', 'GateFailed']
 const AGAIN = 'start the same rollout again'
+const AFTER_REPAIR: Remedy = { kind: 'repair', text: `fix the cause, then ${AGAIN}`, label: 'After a repair' }
+
 const RELEASE: Remedy = {
   kind: 'release',
   text: 'fix the cause, then clean up. Until then, the cluster can stay locked and nodes can stay cordoned',
   command: ['noderoll', 'release', '--file', 'SPEC'],
   workflow: { type: 'releaseCluster' },
-}
-
-const LABELS = new Map([
-  [UNDO.text, 'Go back'],
-  [`fix the cause, then ${AGAIN}`, 'After a repair'],
-  ['start the rollout again, to finish the change', 'Continue'],
-  ...DRAIN_LABELS,
-])
-
-/** The usual ways on need only a word or two in front of their command. */
-export function shortLabel({ text }: Remedy): string | undefined {
-  return LABELS.get(text)
 }
 
 /** Returns the remedies of a failed rollout. `ofSteps` are those that its failed steps have named. */
@@ -55,14 +45,17 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   if (state === null) return [RELEASE, ...others]
   // The same spec would repeat the change that this rollout has begun to undo.
   if (ofSteps.includes(UNDO))
-    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others.filter((one) => one !== UNDO)]
+    return [
+      { ...UNDO, text: 'fix the cause, then finish the undo', label: undefined },
+      ...others.filter((one) => one !== UNDO),
+    ]
   const [first, ...later] = safestFirst(ofSteps)
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
     return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])
   return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}`, workflow: SAME_ROLLOUT }, ...later, ...others])
 }
 
-/** For people, what brings a broken pod back comes first. In a result of 0.10.0, `others` already has these steps. */
+/** For people, what brings a broken pod back comes first. */
 export function rescueFirst(applications: Aftermath | undefined, others: readonly Remedy[]): Remedy[] {
   const rescue = applications?.remedies ?? []
   const hasUndo = rescue.some(({ kind }) => kind === 'undo')
@@ -108,13 +101,14 @@ export function remediesOfChanges(cluster: string, changes: readonly OpenChange[
   if (changes.length === 0) return []
   // The next rollout after a trial is not the same: it has no limit.
   const own = hasFailure(changes) ? AGAIN : 'start the rollout again'
-  const rollout = changes.every((open) => isBeside(last, open)) ? 'start the rollout of the settings again' : own
+  const isOfSettings = changes.every((open) => isBeside(last, open))
   const isUndo = changes.every(({ isUndone }) => isUndone)
-  const again = isUndo ? 'start the undo again' : rollout
+  const again = isUndo ? 'start the undo again' : isOfSettings ? 'start the rollout of the settings again' : own
   const next: Remedy = hasFailure(changes)
     ? { kind: 'repair', text: `fix the cause, then ${again}` }
     : { kind: 'retry', text: `${again}, to finish ${isUndo ? 'it' : 'the change'}` }
-  return [{ ...next, workflow: isUndo ? UNDO_ROLLOUT : SAME_ROLLOUT }, ...undoOrAccept(cluster, changes)]
+  const label = !isUndo && !isOfSettings && { label: hasFailure(changes) ? AFTER_REPAIR.label : 'Continue' }
+  return [{ ...next, ...label, workflow: isUndo ? UNDO_ROLLOUT : SAME_ROLLOUT }, ...undoOrAccept(cluster, changes)]
 }
 
 export function hasFailure(changes: readonly OpenChange[]): boolean {
@@ -127,7 +121,7 @@ function usualRemedy({ undone, failed }: Stopped): Remedy {
   if (failed[0]?.type === 'LeaseLost') return { kind: 'retry', text: `${AGAIN}, when no other rollout runs` }
   if (failed[0]?.type === 'ApprovalTimedOut')
     return { kind: 'retry', text: `${AGAIN}, and approve the stage when it asks` }
-  return { kind: 'repair', text: `fix the cause, then ${AGAIN}` }
+  return AFTER_REPAIR
 }
 
 function undoOrAccept(cluster: string, changes: readonly OpenChange[]): Remedy[] {

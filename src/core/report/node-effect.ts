@@ -3,7 +3,7 @@ import { rowOf } from '../monitoring/steps.js'
 import type { Effect } from '../tasks/effect.js'
 import type { RecordedStep } from './report.js'
 
-/** The fields of the answers of steps that describe a node. Older noderoll versions lack some. */
+/** The fields of the answers of steps that describe a node. */
 export interface Answer {
   readonly kind?: string
   readonly baseline?: Baseline
@@ -64,6 +64,6 @@ function returnsToService({ activity, outcome, nodes, answer }: AnsweredStep, wa
     case 'delete machine':
       return kind === 'stopped' || kind === 'alreadyDone'
     default:
-      return activity === 'verifyNode' || (activity === 'verifyHealth' && nodes[0]?.node === null)
+      return activity === 'verifyHealth' && nodes[0]?.node === null
   }
 }

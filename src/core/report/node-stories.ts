@@ -1,4 +1,5 @@
 import { type BatchNode, batchNodeName } from '../model/batch.js'
+import { groupBy } from '../model/group-by.js'
 import { rowOf } from '../monitoring/steps.js'
 import { DONOR_WHY } from '../steering/donor.js'
 import { type Answer, effectOf } from './node-effect.js'
@@ -11,17 +12,14 @@ export function reportedStep({ activity, start, end, outcome, attempts, note }: 
 
 /** Groups the steps by node, in the order in which the nodes began. */
 export function nodeStories(steps: readonly RecordedStep[], isRunning: boolean): ReportedNode[] {
-  const stories = new Map<string, { node: BatchNode; start: string; changes: Set<string>; steps: RecordedStep[] }>()
-  for (const step of steps) {
-    for (const node of step.nodes) {
-      const key = `${node.pool} ${node.machineId}`
-      const story = stories.get(key) ?? { node, start: step.start, changes: new Set<string>(), steps: [] }
-      stories.set(key, story)
-      story.steps.push(step)
-      story.changes.add(step.isSpare ? 'new machine' : node.why)
-    }
-  }
-  return [...stories.values()].map(({ node, start, changes, steps: own }) => ({
+  const turns = steps.flatMap((step) => step.nodes.map((node) => ({ node, step })))
+  const stories = [...groupBy(turns, ({ node }) => `${node.pool} ${node.machineId}`).values()].map((own) => ({
+    node: own[0].node,
+    start: own[0].step.start,
+    changes: new Set(own.map(({ node, step }) => (step.isSpare ? 'new machine' : node.why))),
+    steps: own.map(({ step }) => step),
+  }))
+  return stories.map(({ node, start, changes, steps: own }) => ({
     name: batchNodeName(node),
     pool: node.pool,
     outcome: outcomeOf(node, own, isRunning),
@@ -55,8 +53,8 @@ function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: b
         break
       case 'verify':
         if (step.isSpare) outcome = kind === null ? 'unfinished' : 'added'
-        // A machine without a Node needs no uncordon, and `verifyNode` includes it.
-        else if (kind !== null && (node.node === null || step.activity === 'verifyNode')) outcome = back
+        // A machine without a Node needs no uncordon.
+        else if (kind !== null && node.node === null) outcome = back
         break
       case 'uncordon':
         if (kind === 'done') outcome = back

@@ -69,7 +69,7 @@ export interface RolloutReport extends Period {
   readonly cluster: string
   readonly workflowId: string
   readonly runIds: readonly string[]
-  /** Missing if the rollout has no plan, and for older noderoll versions. */
+  /** Missing if the rollout has no plan. */
   readonly change?: ChangeDescription
   /** The state of every node at the end. Missing if the result lacks it. */
   readonly account?: NodeAccount
@@ -77,7 +77,7 @@ export interface RolloutReport extends Period {
   readonly drain?: DrainAccount
   /** False if Temporal has already deleted the first runs. */
   readonly isComplete: boolean
-  readonly outcome: 'running' | 'done' | 'stored' | 'cancelled' | 'failed' | 'terminated'
+  readonly outcome: 'running' | 'done' | 'incomplete' | 'stored' | 'cancelled' | 'failed' | 'terminated'
   readonly error: string | null
   /** The parts of `error`: each cause with the state of its node, and the ways out. Missing if there is no result. */
   readonly failed?: readonly { readonly node: string; readonly reason: string; readonly outcome: string }[]

@@ -8,7 +8,9 @@ import { type Change, hasWayBack, union } from '../model/change.js'
 import { awaitsUnseal, type PodRecord, RESTARTED_AT } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { withoutKind } from '../model/workload-state.js'
 import { UNDO } from '../remedies/for-changes.js'
+import { wordsFor } from '../text/job-words.js'
 import { MOST_NAMES, sayNames } from '../text/lists.js'
 import { onlyOthersRun } from '../workloads/blame.js'
 import type { Judged } from '../workloads/judgement.js'
@@ -25,7 +27,6 @@ import {
   isReplacedAtOnce,
   partsOf,
   templateOf,
-  withoutKind,
   workloadOf,
 } from '../workloads/workload.js'
 import { failingOnUnchanged, isAlive } from './failing-pods.js'
@@ -94,7 +95,7 @@ function beforeItsUpdate({ id, workload, pods, available, around }: Judged): Rem
   const command = ['kubectl', 'rollout', 'undo', `${kind.toLowerCase()}/${name}`, '-n', namespace]
   // A StatefulSet in order waits for its broken pod, also after the rollback.
   const further = workload.isOrdered && { further: [toEnd(failing)] }
-  const text = `roll back the update of ${withoutKind(id)}, whose old version works on changed nodes`
+  const text = `roll back the update of ${withoutKind(id)}, whose old version works on ${wordsFor(around).changed} nodes`
   return [{ kind: 'repair', text, command, ...further }]
 }
 
@@ -113,7 +114,7 @@ function forBlockedDrain(left: LeftBroken): Remedy[] {
 
 /** A cordoned node still counts for a topology spread, so the new pod would be Pending. */
 function escapesCordon({ pod, fate }: PodFate): boolean {
-  if (fate === 'returned' && pod.hasHardSpread) return true
+  if (fate === 'returned' && pod.spreads) return true
   return (fate === 'returned' || fate === 'moves') && toleratesCordon(pod)
 }
 
@@ -122,7 +123,7 @@ function toUnchanged(firsts: readonly PodRecord[], { open, around, fates }: Left
   const hasMore = fates.filter(({ pod }) => pods.map(workloadOf).includes(workloadOf(pod))).length > pods.length
   const next = hasMore ? '. Only if a new pod runs, move the next failing pod in the same way' : ''
   const changed = open.filter((name) => around.changed.has(name))
-  return byHand(`bring ${sayWorkloads(pods)} back on unchanged nodes${next}`, changed, pods)
+  return byHand(`bring ${sayWorkloads(pods)} back on ${wordsFor(around).unchanged} nodes${next}`, changed, pods)
 }
 
 /** Only a pod on a changed node can show a repair. */
@@ -163,7 +164,7 @@ function byHand(text: string, closed: readonly string[], pods: readonly PodRecor
 }
 
 /** After a deletion, a ReplicaSet would start a second writer beside the first. */
-export function toEnd(pod: PodRecord): string[] {
+function toEnd(pod: PodRecord): string[] {
   const named = ['pod', pod.name, '-n', pod.namespace]
   return mayStopFirst(pod) ? ['kubectl', 'patch', ...named, '-p', STOP] : ['kubectl', 'delete', ...named]
 }
@@ -175,7 +176,7 @@ function whileStarting({ fates, judged, around }: LeftBroken): Remedy[] {
   if (slow.length === 0) return []
   const movable = podsWith(fates, 'slow')
   const wait = `wait for ${sayWorkloads(slow)}, if the log and the events show that it is still starting`
-  const move = `move ${sayWorkloads(movable)} to an unchanged node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
+  const move = `move ${sayWorkloads(movable)} to ${wordsFor(around).anUnchanged} node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
   return [{ kind: 'wait', text: wait }, ...(movable.length > 0 ? [{ kind: 'repair', text: move } as const] : [])]
 }
 
@@ -194,7 +195,7 @@ function needsNoWayBack({ isUndone, kind }: Change): boolean {
 
 function wayBack(when: string, nodes: readonly string[], { changes }: LeftBroken): Remedy {
   if (changes.some((change) => hasWayBack(change) && !change.isUndone))
-    return { ...UNDO, text: `${UNDO.text}, ${when}` }
+    return { ...UNDO, text: `${UNDO.text}, ${when}`, label: undefined }
   return { kind: 'repair', text: `take the change back on ${sayNames(nodes)} by hand, ${when}` }
 }
 

@@ -4,7 +4,7 @@ import { awaitsUnseal, type PodRecord } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { runsAmong } from '../workloads/blame.js'
 import { gapsWith, type Judged } from '../workloads/judgement.js'
-import { hasSurvivedStart, healthOf, keepsFailing, type Standard } from '../workloads/pod-health.js'
+import { hasSurvivedStart, healthOf, keepsFailing, PATIENCE_OF_MOVE, type Standard } from '../workloads/pod-health.js'
 import { isOnChanged, isOnUnchanged } from '../workloads/surroundings.js'
 import { isFinished } from '../workloads/workload.js'
 
@@ -45,7 +45,8 @@ export function isAlive(pod: PodRecord): boolean {
 
 /** A pod gets its whole time to start, unless its workload has stopped the rollout. */
 function standardOf({ past, around }: Judged, drain: DrainPolicy): Standard {
-  const afterStop = Math.min(around.startSeconds, drain.timeoutSeconds / 2)
+  const startSeconds = around.drain ? PATIENCE_OF_MOVE * around.timeoutSeconds : around.startSeconds
+  const afterStop = Math.min(startSeconds, drain.timeoutSeconds / 2)
   return { ...around, startSeconds: past.hasFailed ? afterStop : around.timeoutSeconds }
 }
 

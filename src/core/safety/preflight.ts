@@ -15,8 +15,8 @@ import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.
 import { isIncluded, type RolloutSpec } from '../model/spec.js'
 import { sayReadiness } from '../offer/faults.js'
 import { isOnlyBusy } from '../pools/only-busy.js'
-import { namesEtcdField } from '../remedies/older-sentences.js'
 import { rulesOf } from '../strategies/rules.js'
+import { mentionsField } from '../text/sentences.js'
 import { leaderIn } from './etcd-view.js'
 import { whyNotReady } from './health.js'
 import { whyAnotherMayBeDown } from './unchecked-members.js'
@@ -162,7 +162,7 @@ function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[]
 /** If the cluster reaches etcd and noderoll does not, the addresses are the likely cause. */
 function adviceOnMembers({ etcd, etcdReady, addressFields }: PreflightFacts): string {
   const hasAnswer = etcd?.kind === 'members' && etcd.members.some(({ health }) => health !== 'unknown')
-  const namesAField = etcd?.kind === 'unknown' && namesEtcdField(etcd.why)
+  const namesAField = etcd?.kind === 'unknown' && mentionsField(etcd.why, 'etcd')
   const otherWay = addressFields?.otherWay ? `; ${addressFields.otherWay}` : ''
   return !hasAnswer && !namesAField && etcdReady?.kind === 'ok' && addressFields
     ? `. But the API server reaches etcd, so check ${addressFields.members} in the spec${otherWay}`

@@ -95,7 +95,7 @@ export interface OutcomeToStore {
   /** Replaces the stored `lastError`. If null, the stored error stays unless `clearLastError` is true. */
   readonly lastError: string | null
   readonly clearLastError: boolean
-  /** Average number of seconds for one node, by pool. Older noderoll versions do not set this field. */
+  /** Average number of seconds for one node, by pool. */
   readonly nodeSeconds?: Readonly<Record<string, number>>
 }
 

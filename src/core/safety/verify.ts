@@ -24,7 +24,6 @@ export interface VerifyFacts {
 export interface Expected {
   /** Boot id before the stop. Null if the machine was off and had no boot id: any boot id then counts as new. */
   readonly bootId: string | null
-  /** Older noderoll versions do not set this field or `startupTaints`. */
   readonly before?: Offer | undefined
   readonly startupTaints?: readonly string[] | undefined
   readonly settings: PoolSettings

@@ -21,12 +21,12 @@ export function expectedSteeredEnd(policy: SteeringPolicy, rollout: Running, now
   const { plan, view, position, hold, steering, finished } = rollout
   if (plan === null || view.counts.length === 0 || hold?.kind === 'approval' || hold?.until === null) return null
   const atOnce = new Map(plan.order.map((group) => [group.pool, group.atOnce]))
-  const leftOut = [...view.skipped, ...(view.quarantined ?? [])]
+  const leftOut = [...view.skipped, ...view.quarantined]
   const works = [...atOnce].flatMap(([pool, planned]): PoolWork[] => {
     const { machines = 0, outOfDate = 0, unselected = 0, rolled } = view.counts.find((one) => one.pool === pool) ?? {}
     const limit = position.maxUnavailable[pool]
     const nodes = Math.max(0, outOfDate - unselected - leftOut.filter((one) => one.pool === pool).length)
-    const work = { pool, machines, nodes, atOnce: limit ? unavailableClamp(limit, machines).count : planned }
+    const work = { pool, machines, nodes, atOnce: limit ? unavailableClamp(limit, machines, pool).count : planned }
     return rolled === false ? [] : [{ ...work, slowAfter: finished && (finished[pool]?.nodes ?? 0) }]
   })
   const endMs = estimateEndMs(policy, steering, works, nowMs)

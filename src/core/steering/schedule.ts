@@ -66,7 +66,7 @@ function poolStagesOf(policy: SteeringPolicy, state: SteeringState, work: PoolWo
   return { pool: work.pool, stages: [...stages, { ...approval, holdsNextPool: true }] }
 }
 
-/** Returns the schedule as it stands in the notes of a plan, which older clients print. */
+/** Returns the schedule as findings. */
 export function scheduleNotes({ pools, window }: Schedule): Finding[] {
   const notes = pools.map(({ pool, stages }) =>
     note('schedule', pool, `pool ${pool}: ${stages.map(sayStage).join('; ')}`),

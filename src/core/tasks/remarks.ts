@@ -21,7 +21,7 @@ export function taskRemarks(task: string, answers: ReadonlyMap<string, HostAnswe
   const remarks = [...(answers ?? [])].flatMap(([name, answer]) =>
     remarksIn(task, answer).map((reason) => ({ name, reason, remedy: null })),
   )
-  const codeOf = (reason: string): string => (task === 'patch' && CODE_OF_LABEL.get(reason.split(':')[0])) || OTHER
+  const codeOf = (remark: string): string => (task === 'patch' && CODE_OF_LABEL.get(remark.split(':')[0])) || OTHER
   return byCause(remarks)
     .map(({ names, reason }) => warning(codeOf(reason), names, `task ${task} on ${names}: ${reason}`))
     .sort((a, b) => Number(a.code === OTHER) - Number(b.code === OTHER))

@@ -34,6 +34,11 @@ export function asForeign(text: string): string {
   return FOREIGN_ADVICE.test(line) ? `“${line.replace(/[“”]/g, '"').replace(BEFORE_TOOL, '\u00a0')}”` : text
 }
 
+/** Advice follows its reason after a semicolon, or is a command. */
+export function hasAdvice(text: string): boolean {
+  return /;|run: /.test(text)
+}
+
 export function isCommand(line: string): boolean {
   return ONLY_A_COMMAND.test(line)
 }

@@ -78,6 +78,8 @@ export function undecidedPods(count: Count): PodRecord[] {
 export function maySpare(count: Count, demand: Demand, guards: Guards): boolean {
   const isOnNode = ({ nodeName }: PodRecord): boolean => nodeName === demand.node
   if (!demand.hasWaited && undecidedPods(count).some(isOnNode)) return false
+  // All nodes of a maintenance are cordoned already, and the pace guards each eviction.
+  if (isMaintenance(count.around.drain) && demand.away.length + demand.ahead.size > 0) return true
   if (takesLastOfDaemonSet(count, demand)) return false
 
   const limit = limitOf(count.pods, guards)

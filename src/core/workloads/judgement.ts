@@ -1,7 +1,9 @@
 // The one judgement of a workload (docs/adr/0041).
 
+import type { OtherCause } from '../model/other-cause.js'
 import { podName } from '../model/pods.js'
-import { sayReasons } from '../text/lists.js'
+import { wordsFor } from '../text/job-words.js'
+import { bounded, sayReasons } from '../text/lists.js'
 import { isSoundRestart, onlyOthersRun } from './blame.js'
 import type { Cause, Gap } from './causes.js'
 import type { Count } from './count.js'
@@ -21,6 +23,7 @@ export type Verdict = 'whole' | 'recovering' | 'harmed' | 'tolerated'
 export interface Judged extends Count {
   readonly verdict: Verdict
   readonly why: string
+  readonly doubt?: OtherCause | undefined
   /** Has the budgets only if the workload has lost a pod for which the change does not answer. */
   readonly guards: Guards
 }
@@ -28,44 +31,72 @@ export interface Judged extends Count {
 interface Row {
   readonly verdict: Verdict
   fits(count: Count, limits: Guards): boolean
-  remark?(count: Count): string | false
+  remark?(count: Count): Remark | false
+}
+
+interface Remark {
+  readonly text: string
+  readonly cause?: OtherCause['cause']
 }
 
 /** One node can die at any time, such as a spot VM. Several may have died of the change. */
 const MOST_EXCUSED_NODES = 1
 const NAMED_PODS = 3
-export const NEW_TEMPLATE = 'Its pod template has changed meanwhile; if the new version is the cause, roll it back'
-export const RESTARTED =
-  'After a restart, its new pods fail only on changed nodes; check those nodes, and its image and settings'
-export const STUCK_UPDATE =
-  'Its update is stuck, and each node that restarts would get the failing version; roll it back'
-export const ANY_CAUSE =
+export const NEW_TEMPLATE: Remark = {
+  text: 'Its pod template has changed meanwhile; if the new version is the cause, roll it back',
+  cause: 'newTemplate',
+}
+const STUCK_UPDATE: Remark = {
+  text: 'Its update is stuck, and each node that restarts would get the failing version; roll it back',
+  cause: 'newTemplate',
+}
+const ANY_CAUSE =
   'The change may not be the cause, but a changed node can break pods elsewhere, for example through DNS'
 const MANY_DEAD = 'Several nodes are down or gone; check their kubelets and their connection to the API server'
-const SMALL_LOSS = 'This loss is within its limit, and noderoll cannot tell whether the change is the cause'
 
 /** The first row that fits decides. */
 const TABLE: readonly Row[] = [
   { verdict: 'whole', fits: ({ gaps }) => gaps.every(({ cause }) => cause === 'scaled') },
   { verdict: 'harmed', fits: (count) => has(count, 'blamed'), remark: sayOtherCause },
   { verdict: 'harmed', fits: (count) => hasStuckUpdate(count, gapsWith(count, 'foreign')), remark: () => STUCK_UPDATE },
-  { verdict: 'harmed', fits: isOutage, remark: (count) => (has(count, 'foreign') ? ANY_CAUSE : MANY_DEAD) },
+  {
+    verdict: 'harmed',
+    fits: isOutage,
+    remark: (count) => (has(count, 'foreign') ? failsElsewhere(count, ANY_CAUSE) : { text: MANY_DEAD }),
+  },
   { verdict: 'recovering', fits: (count) => has(count, 'starting', 'needsNode') },
-  { verdict: 'tolerated', fits: (count) => has(count, 'foreign'), remark: () => SMALL_LOSS },
+  {
+    verdict: 'tolerated',
+    fits: (count) => has(count, 'foreign'),
+    remark: ({ around }) => ({
+      text: `This loss is within its limit, and noderoll cannot tell whether the ${wordsFor(around).change} is the cause`,
+    }),
+  },
   {
     verdict: 'tolerated',
     fits: (count) => has(count, 'neverRan'),
-    remark: () => 'It has never run, so it stops nothing',
+    remark: () => ({ text: 'It has never run, so it stops nothing' }),
   },
-  { verdict: 'tolerated', fits: (count) => has(count, 'optional'), remark: sayOptional },
-  { verdict: 'tolerated', fits: (count) => has(count, 'deadNode'), remark: () => 'A node is down or gone' },
+  { verdict: 'tolerated', fits: (count) => has(count, 'optional'), remark: (count) => ({ text: sayOptional(count) }) },
+  { verdict: 'tolerated', fits: (count) => has(count, 'deadNode'), remark: () => ({ text: 'A node is down or gone' }) },
 ]
 
 export function judge(count: Count, limits: Guards): Judged {
   const row = TABLE.find(({ fits }) => fits(count, limits))
   const named = has(count, 'blamed') ? gapsWith(count, 'blamed') : count.gaps
-  const why = [sayLack(count, named), row?.remark?.(count)].filter(Boolean).join('. ')
-  return { ...count, verdict: row?.verdict ?? 'whole', why, guards: limits }
+  const { text, cause } = row?.remark?.(count) || { text: '' }
+  const why = [sayLack(count, named), text].filter(Boolean).join('. ')
+  return {
+    ...count,
+    verdict: row?.verdict ?? 'whole',
+    why,
+    doubt: cause && { workload: count.id, cause },
+    guards: limits,
+  }
+}
+
+export function doubtsOf(judged: readonly Pick<Judged, 'doubt'>[]): readonly OtherCause[] {
+  return bounded(judged.flatMap(({ doubt }) => doubt ?? []))
 }
 
 export function gapsWith({ gaps }: Count, ...causes: readonly Cause[]): Gap[] {
@@ -98,14 +129,22 @@ function isOutage(count: Count, guards: Guards): boolean {
   return isDown || lost > allowed
 }
 
-function sayOtherCause(count: Count): string | false {
+function sayOtherCause(count: Count): Remark | false {
   const { workload, available, past, around } = count
   const failingNew = gapsWith(count, 'blamed').flatMap(({ pod }) => (pod && onlyOthersRun(available, pod) ? pod : []))
-  if (failingNew.some((pod) => isOnChanged(pod, around) && isSoundRestart(pod, count))) return RESTARTED
+  if (failingNew.some((pod) => isOnChanged(pod, around) && isSoundRestart(pod, count))) {
+    const text = `After a restart, its new pods fail only on ${wordsFor(around).changed} nodes; check those nodes, and its image and settings`
+    return { text, cause: 'restarted' }
+  }
   const isUpdated = past.evicted !== undefined && past.evicted.revision !== workload.revision
   if (isUpdated || failingNew.length > 0) return NEW_TEMPLATE
   const failsOnUnchanged = gapsWith(count, 'foreign').some(({ pod }) => pod && isOnUnchanged(pod, around))
-  return failsOnUnchanged && `It also fails on unchanged nodes. ${ANY_CAUSE}`
+  return failsOnUnchanged && failsElsewhere(count, `It also fails on unchanged nodes. ${ANY_CAUSE}`)
+}
+
+/** The stop of a drain says it in a line of its own. */
+function failsElsewhere({ around }: Count, text: string): Remark {
+  return { text: around.drain ? '' : text, cause: 'failsElsewhere' }
 }
 
 function sayOptional({ id }: Count): string {

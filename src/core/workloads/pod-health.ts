@@ -35,6 +35,8 @@ export interface Standard extends Timing {
 
 /** The runs of a crash loop differ in length. A run that is this much longer than the last one has ended the loop. */
 export const LONGER_RUN = 1.5
+/** A drain stops once a moved workload has been down with a fault for this share of `workloads.timeout`. */
+export const PATIENCE_OF_MOVE = 0.3
 /** The mean of a kubelet's first five pauses between restarts, which double from 10 s. */
 const SECONDS_PER_CRASH = 60
 /** The time for an operator to create a pod. The same drain may have evicted it, and it must become the leader again. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../model/group-by.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
@@ -72,11 +73,5 @@ export function takesRoom(pod: PodRecord): boolean {
 }
 
 export function byNode(pods: readonly PodRecord[]): Map<string, PodRecord[]> {
-  const groups = new Map<string, PodRecord[]>()
-  for (const pod of pods) {
-    const group = groups.get(pod.nodeName ?? NO_NODE)
-    if (group === undefined) groups.set(pod.nodeName ?? NO_NODE, [pod])
-    else group.push(pod)
-  }
-  return groups
+  return groupBy(pods, ({ nodeName }) => nodeName ?? NO_NODE)
 }

@@ -1,6 +1,7 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import { type Remedy, risky } from '../findings/remedy.js'
 import { asSpecSelector, isSealed } from '../model/pods.js'
+import { wordsFor } from '../text/job-words.js'
 import { sayNames } from '../text/lists.js'
 import type { Count } from './count.js'
 import { isPrimary } from './primaries.js'
@@ -9,7 +10,10 @@ import { isOfOperator, partsOf } from './workload.js'
 const MOST_SKIPPED = 5
 
 /** If many workloads fail together, to skip them is no way out. */
-export function skipRemedies(harmed: readonly Count[], purpose = 'if the change is not the cause'): Remedy[] {
+export function skipRemedies(
+  harmed: readonly Count[],
+  purpose = `if the ${wordsFor(harmed[0]?.around).change} is not the cause`,
+): Remedy[] {
   if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
   // Without its pace, a drain would evict a primary whose replica is down, or seal the other pods too.
   if (harmed.some(({ available, pods }) => available.some(isPrimary) || pods.some(isSealed))) return []

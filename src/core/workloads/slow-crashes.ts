@@ -4,6 +4,7 @@ import type { Baseline } from '../model/baseline.js'
 import type { Change } from '../model/change.js'
 import { keyOf } from '../model/machine-key.js'
 import { type PodRecord, podName } from '../model/pods.js'
+import { wordsFor } from '../text/job-words.js'
 import { sayNames } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { longestLoopSeconds, watchSecondsAfter } from './pod-health.js'
@@ -62,7 +63,7 @@ export function sayRestarts(pods: readonly PodRecord[], around: Surroundings): s
     const { count, ranSeconds, reason = 'ended' } = pod.crash
     return `${podName(pod)} on ${pod.nodeName} (${count} restarts; last run: ${reason} after ${sayTimeSpan(ranSeconds)})`
   })
-  const text = `pods have restarted repeatedly on changed nodes: ${sayNames(named, 3)}`
+  const text = `pods have restarted repeatedly on ${wordsFor(around).changed} nodes: ${sayNames(named, 3)}`
   return named.length === 0 ? [] : [`${text}. Check them with kubectl logs --previous`]
 }
 

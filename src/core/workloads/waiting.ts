@@ -2,10 +2,11 @@
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
 import type { LostPods } from '../model/lost-pods.js'
-import { isMove } from '../model/node-drain.js'
+import { isMaintenance, isMove } from '../model/node-drain.js'
 import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { wordsFor } from '../text/job-words.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { bearableGaps, gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
 import type { Gap } from './causes.js'
@@ -17,7 +18,6 @@ import {
   hasSurvivedStart,
   isAtLeast,
   isPlaceholder,
-  isUnschedulable,
   mayCrashAgain,
   type Timing,
   watchSecondsAfter,
@@ -28,8 +28,8 @@ import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator } from './workload.js'
 
 export type Occasion =
-  /** These workloads keep the next node from starting. Older versions name only disturbed ones, beside the occasion. */
-  | { readonly kind: 'beforeNode'; readonly awaited?: readonly WorkloadId[] }
+  /** These workloads keep the next node from starting. */
+  | { readonly kind: 'beforeNode'; readonly awaited: readonly WorkloadId[] }
   /** No new pod has proven a changed node of this pool yet. */
   | { readonly kind: 'beforeChange'; readonly pool: string }
   /** Each workload needs a Ready pod, unless that pod must wait for the deletion, as those of `tied` do. */
@@ -87,11 +87,12 @@ const SILENT_KUBELET_SECONDS = 75
 export function lastProofSeconds(
   changed: readonly ChangedNode[],
   around: Timing & Pick<Surroundings, 'drain'>,
+  moved: readonly PodRecord[] = [],
 ): number {
   const { proofSeconds, timeoutSeconds, drain } = around
-  // The pods of a maintenance start on nodes that nothing has changed.
-  if (drain) return isMove(drain) ? proofSeconds : proofSeconds / 6
-
+  // The time for which the pods of a maintenance have been Ready counts, because nothing else has changed.
+  const readySeconds = Math.min(...moved.flatMap((pod) => (pod.ready ? (pod.readySeconds ?? 0) : [])))
+  if (drain) return isMove(drain) ? proofSeconds : Math.max(proofSeconds / 6, proofSeconds - readySeconds)
   const last = changed.at(-1)?.member
   const endsWithControlNode = last !== undefined && (last.type !== 'worker' || last.node?.controlPlane === true)
   return Math.max(proofSeconds, endsWithControlNode ? Math.min(SILENT_KUBELET_SECONDS, timeoutSeconds) : 0)
@@ -114,7 +115,9 @@ export function afterWaiting(before: Wait, seen: Look): { readonly wait: Wait; r
   const look = { ...seen, judged: seen.judged.filter((one) => !failsInPlace(one, seen.occasion)) }
   const { occasion, judged } = look
   const isHurried = occasion.kind !== 'beforeNode' && judged.some(isDownForNode)
-  const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)))
+  // No node returns at the end of a maintenance, so it keeps its watch. A workload with a sound pod lacks no server.
+  const keepsWatch = occasion.kind === 'atEnd' && isMaintenance(look.around.drain)
+  const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)) || (keepsWatch && hasSteadyPod(one)))
   const harmed = counted.filter(({ verdict }) => verdict === 'harmed')
   const awaited = judged.filter((one) => before.awaited.includes(one.id) || startsInLastProof(one, before, look))
   const lagging = laggingAmong(awaited, look).filter((one) => counted.includes(one) && !harmed.includes(one))
@@ -127,9 +130,9 @@ export function afterWaiting(before: Wait, seen: Look): { readonly wait: Wait; r
   if (overdue.length > 0) return { wait: before, outcome: { kind: 'fails', harmed: overdue } }
 
   const open = [...harmed, ...lagging.filter(({ around }) => !isLate(around))]
-  if (isHurried && open.length === 0) return { wait: before, outcome: { kind: 'hurries' } }
+  if (isHurried && !keepsWatch && open.length === 0) return { wait: before, outcome: { kind: 'hurries' } }
 
-  const wait = nextWait(before, look, awaited, open)
+  const wait = nextWait(before, keepsWatch ? { ...look, judged: counted } : look, awaited, open)
   const why = open.length > 0 ? open.map(sayOpen) : openProofs(wait, look)
   return { wait, outcome: why.length > 0 ? { kind: 'waits', why } : { kind: 'passes' } }
 }
@@ -239,10 +242,16 @@ function doubtsAfter(
 /** Returns what one workload shows against a soak. A crash on a changed node keeps the soak open until it is decided. */
 export function harmInSoak(judged: Judged): Harm[] {
   const { id, verdict, why, available, around } = judged
-  const needsOldNodes = isMove(around.drain) && judged.ready === 0 && judged.pods.some(isUnschedulable)
-  if (verdict === 'harmed' && needsOldNodes) return [{ id, why: `${id} is down, and finds no node`, needsOldNodes }]
   if (verdict === 'harmed')
-    return [{ id, why, remedies: skipRemedies([judged]), ...(failsOnChanged(judged) && { failsOnChanged: true }) }]
+    return [
+      {
+        id,
+        why,
+        doubt: judged.doubt,
+        remedies: skipRemedies([judged]),
+        ...(failsOnChanged(judged) && { failsOnChanged: true }),
+      },
+    ]
   const hidden = hiddenByRestart(judged)
   if (hidden.length > 0)
     return [{ id, why: sayLack(judged, hidden), remedies: skipRemedies([judged]), failsOnChanged: true }]
@@ -287,12 +296,17 @@ function failsInPlace({ id, ready, gaps }: Judged, occasion: Occasion): boolean 
   return occasion.kind === 'beforeDeletion' && occasion.tied.includes(id) && ready === 0 && gaps.every(isInPlace)
 }
 
+function hasSteadyPod({ available, around }: Judged): boolean {
+  return available.some((pod) => isAtLeast('steady', pod, around))
+}
+
 function isDownForNode(judged: Judged): boolean {
   return judged.ready === 0 && has(judged, 'needsNode') && !has(judged, 'starting', 'blamed') && !isDaemonSet(judged.id)
 }
 
 function sayOpen(judged: Judged): string {
-  if (judged.gaps.length === 0 && hasOnlyJustStarted(judged)) return `${judged.id} must keep running on a changed node`
+  if (judged.gaps.length === 0 && hasOnlyJustStarted(judged))
+    return `${judged.id} must keep running on a ${wordsFor(judged.around).changed} node`
   return judged.gaps.length > 0 ? judged.why : sayLack(judged, [...gapsInLimit(judged), ...judged.oldGaps])
 }
 

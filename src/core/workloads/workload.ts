@@ -1,11 +1,11 @@
-import { type Finding, warning } from '../findings/finding.js'
+import { groupBy } from '../model/group-by.js'
 import { keyOf } from '../model/machine-key.js'
 import { awaitsUnseal, type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { MaxUnavailable } from '../model/pool.js'
 import type { RolloutSpec, WorkloadPolicy } from '../model/spec.js'
 import type { Replicas, WorkloadId } from '../model/workload-state.js'
 
-export interface Workload extends Replicas {
+export interface Workload extends Replicas, Pick<PodRecord, 'runsAlone'> {
   /** By the worker's clock. Missing for the workload of an operator. */
   readonly createdAtMs?: number
   readonly minReadySeconds: number
@@ -64,11 +64,6 @@ export function partsOf(id: WorkloadId): { readonly kind: string; readonly names
   return { kind, namespace, name }
 }
 
-/** Returns, for example, `shop/web`. */
-export function withoutKind(id: WorkloadId): string {
-  return id.slice(id.indexOf(' ') + 1)
-}
-
 export function isDaemonSet(id: WorkloadId): boolean {
   return id.startsWith('DaemonSet ')
 }
@@ -94,15 +89,7 @@ export function isFinished({ phase }: PodRecord): boolean {
 }
 
 export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
-  const groups = new Map<WorkloadId, PodRecord[]>()
-  for (const pod of pods) {
-    const id = workloadOf(pod)
-    if (id === null || isFinished(pod)) continue
-    const group = groups.get(id) ?? []
-    group.push(pod)
-    groups.set(id, group)
-  }
-  return groups
+  return groupBy(pods, (pod) => (isFinished(pod) ? null : workloadOf(pod)))
 }
 
 /** Returns how many Ready pods a workload must have. Pods that were not Ready before, or were scaled away, do not count. */
@@ -147,12 +134,7 @@ function sayNotBack({ crash, hasUnprobedData }: PodRecord): string {
     : 'is not available yet (minReadySeconds)'
 }
 
-export function uncheckedKind(id: WorkloadId): Finding {
-  const { kind } = partsOf(id)
-  return warning(
-    'workloadsUnchecked',
-    kind,
-    `noderoll does not check that ${kind}s recover, because it may not read them`,
-    `Add this rule to its ClusterRole: {apiGroups: [apps], resources: [${kind.toLowerCase()}s], verbs: [get]}`,
-  )
+export function sayUnread(id: WorkloadId): string {
+  const resource = `${partsOf(id).kind.toLowerCase()}s`
+  return `noderoll may not read ${id}, so it cannot tell whether that runs. Add this rule to its ClusterRole: {apiGroups: [apps], resources: [${resource}], verbs: [get]}`
 }

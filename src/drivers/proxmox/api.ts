@@ -24,7 +24,7 @@ export function loginFrom({
 }: Variables): Login {
   const [token, user, tokenName] = /^(\S+@\S+?)!([^\s=]+)=\S+$/.exec(text.trim()) ?? []
   if (!user || !tokenName) throw new DriverError('failed', `the token is missing or incomplete; ${SET_TOKEN}`)
-  // Releases have ignored proxies, so the NO_PROXY of a working installation need not list its hypervisors.
+  // Hypervisors are in the own network, and NO_PROXY often does not list them.
   const send = httpSender({ env: {}, caFiles: caFile ? [caFile] : [], howToTrust: SET_CA })
   const headers = { authorization: `PVEAPIToken=${token}`, 'content-type': 'application/x-www-form-urlencoded' }
   return { user, tokenName, send: (request, signal) => send({ ...request, headers }, signal) }

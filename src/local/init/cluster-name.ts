@@ -21,7 +21,7 @@ function isOwnName(name: string): boolean {
 }
 
 /** kubeadm names a context `kubernetes-admin@prod`. */
-function clusterNameOf(context: string): string {
+export function clusterNameOf(context: string): string {
   const name = context
     .replace(/^.*[@/]/, '')
     .toLowerCase()

@@ -6,6 +6,7 @@ import { PortError, portErrorKind } from '../../ports/errors.js'
 import { withSlowReads } from '../../ports/slow-reads.js'
 import { KubernetesApi } from '../../providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../providers/kubernetes/cluster.js'
+import { ownLogin } from '../../providers/kubernetes/kubeconfig/own-login.js'
 import { kubernetesRecords } from '../../providers/kubernetes/records/records.js'
 
 const READ_MS = 120_000
@@ -28,6 +29,7 @@ export async function readCluster<T>(
     throw new NoderollError(portErrorKind(cause) === 'refused' ? 'refused' : 'unreachable', cause.message, { cause })
   } finally {
     kubernetes.cluster.close()
-    await api.close()
+    // The other clients of a command share its connections.
+    if (!ownLogin()) await api.close()
   }
 }

@@ -1,5 +1,4 @@
 import { NoderollError } from '../../client/noderoll-error.js'
-import type { Permission } from '../../core/access/permissions.js'
 import { hasEtcdMember, withEtcdMembers } from '../../core/cluster/etcd-members.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -24,12 +23,6 @@ import { readCluster } from './read-cluster.js'
 import { type SurveyedPool, surveyPools } from './survey-pools.js'
 
 const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
-const TO_START_FIRST: readonly Permission[] = [
-  { verb: 'patch', group: '', resource: 'pods' },
-  { verb: 'get', group: 'apps', resource: 'deployments' },
-  { verb: 'get', group: 'apps', resource: 'replicasets' },
-]
-
 /** A cluster as it is today. */
 export interface Survey {
   readonly cluster: string
@@ -43,8 +36,6 @@ export interface Survey {
   /** Missing for hosts, which need no such section. */
   readonly etcd?: EtcdSection
   readonly hasEtcdOnWorkers?: boolean
-  /** True if the user has the permissions for `drain.startFirst` in all namespaces. */
-  readonly mayStartFirst: boolean
   /** True if the API is down while a control node restarts. */
   readonly hasOneControlNode: boolean
   /** True if the provider did not list the machines. */
@@ -81,7 +72,6 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     if (nodes.length === 0) {
       throw new NoderollError('refused', `the context ${currentContext} has no nodes; choose another with --context`)
     }
-    const answers = await Promise.all(TO_START_FIRST.map((permission) => cluster.isAllowed(permission, signal)))
     const { cloud, whySsh }: Platform =
       ssh || chosen ? { cloud: chosen } : await findPlatform(nodes, process.env, signal)
     // The uid of a node is as unique, but changes when the node is replaced.
@@ -90,7 +80,6 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
       cluster:
         record.cluster ?? (await nameForCluster({ context: currentContext, atProvider: cloud?.clusterName, identity })),
       kubernetes: { context: currentContext, ...(kubeconfig === undefined ? {} : { kubeconfig }) },
-      mayStartFirst: answers.every((isAllowed) => isAllowed === true),
       hasOneControlNode: nodes.filter(({ controlPlane }) => controlPlane).length === 1,
     }
     const server = config.getCurrentCluster()?.server ?? ''

@@ -3,7 +3,6 @@ import { BUILT_IN_NAMES } from '../../core/program/built-in-drivers.js'
 import { inUsualSpelling } from '../../core/program/size-name.js'
 import type { RehearsalOptions } from './rehearse.js'
 
-/** `noderoll rehearse` and examples/rehearse-driver.mjs take the same arguments. */
 export function asRehearsal(command: Command): Command {
   return command
     .description('Test a driver: resize a spare VM, and restore its size')

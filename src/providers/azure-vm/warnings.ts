@@ -2,7 +2,8 @@ import type { SizeChange } from '../azure/quotas.js'
 
 /** Returns the side effects of the planned changes, such as lost data on temp disks. */
 export function warningsOf(changes: readonly SizeChange[]): string[] {
-  if (changes.length === 0) return []
+  // A reboot only powers the VM off.
+  if (changes.every(({ change }) => change.strategy === 'powerCycle')) return []
   const names = (of: typeof changes) => {
     const shown = of.slice(0, 5).map(({ change }) => change.machine.name)
     return `${shown.join(', ')}${of.length > shown.length ? ` and ${of.length - shown.length} more` : ''}`
@@ -11,13 +12,11 @@ export function warningsOf(changes: readonly SizeChange[]): string[] {
   const control = changes.map(({ change }) => change).filter(({ type }) => type !== 'worker')
   const moved = control.filter(({ wants }) => wants.affinityGroups !== null)
   const groups = new Set(moved.flatMap(({ wants }) => wants.affinityGroups ?? []))
-  const isReboot = changes.every(({ change }) => change.strategy === 'powerCycle')
-  const when = isReboot ? 'if the role lacks Microsoft.Compute/virtualMachines/powerOff/action, ' : ''
   return [
-    `${when}Azure releases the hardware and dynamic public IP addresses of these VMs while they are stopped: ${names(changes)}`,
+    `Azure releases the hardware and dynamic public IP addresses of these VMs while they are stopped: ${names(changes)}`,
     ...(tempDisks.length === 0
       ? []
-      : [`${when}Azure deletes the data on the temp disks of these VMs when they stop: ${names(tempDisks)}`]),
+      : [`Azure deletes the data on the temp disks of these VMs when they stop: ${names(tempDisks)}`]),
     ...(moved.length < 2 ? [] : [...groups]).map(
       (group) =>
         `proximity placement group ${group} puts ${moved.length} control or etcd machines into one datacentre, so they can fail together`,

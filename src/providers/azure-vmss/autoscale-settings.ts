@@ -56,7 +56,7 @@ function toAutoscaler({ name, properties }: z.output<typeof settingAnswer>, reso
 
 /** The SDK for compute resources has no call for this list. */
 async function* itemsAt(first: string, pipeline: Pipeline): AsyncGenerator<unknown> {
-  for (let url: string | null | undefined = first; url; ) {
+  for (let url: string | null | undefined = first; url;) {
     const page: z.output<typeof pageAnswer> = understood(WHAT, pageAnswer, await getJson(url, pipeline))
     yield* page.value
     url = page.nextLink

@@ -190,6 +190,10 @@ export class AzureVmssMachines implements Machines, Power, Groups, Renew {
     return this.#act(isResized ? 'deallocate' : 'powerOff', id, signal)
   }
 
+  powerOff(id: string, signal: AbortSignal): Promise<Operation> {
+    return this.#act('powerOff', id, signal)
+  }
+
   start(id: string, signal: AbortSignal): Promise<Operation> {
     return this.#act('start', id, signal)
   }

@@ -17,8 +17,7 @@ const capabilitiesAnswer = z.object({ capability: z.object({ cloudstackversion: 
 
 /** The version of the management server, such as `4.22.1.0`, or why noderoll could not read it. */
 export type ServerVersion =
-  | { readonly kind: 'known'; readonly text: string }
-  | { readonly kind: 'unknown'; readonly why: string }
+  { readonly kind: 'known'; readonly text: string } | { readonly kind: 'unknown'; readonly why: string }
 
 /** The role of an older installation does not allow this command. */
 export async function readVersion(client: CloudStackClient, signal: AbortSignal): Promise<ServerVersion> {

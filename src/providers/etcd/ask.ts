@@ -47,7 +47,8 @@ export class HttpClient {
   }
 }
 
-/** In both cases, etcd closes the connection without a reason. */
+const CLOSED = /other side closed|ECONNRESET|HTTP\/1\.1 protocol|alert certificate required/
+/** In both cases, etcd can close the connection without a reason. */
 const IF_CLOSED =
   'if this port serves only gRPC, as in k3s and RKE2, set etcd.provider to etcd-metrics or ssh; if etcd requires a client certificate, set etcd.certFile'
 
@@ -63,7 +64,7 @@ export function fromWorker(addresses: Addresses, http: HttpClient): Transport {
           requests.map(({ path, body, deadlineMs }) => http.text(url + path, within, body, deadlineMs)),
       })),
     whyNone: (errors) => {
-      const closed = errors.find(({ message }) => /other side closed|ECONNRESET|HTTP\/1\.1 protocol/.test(message))
+      const closed = errors.find(({ message }) => CLOSED.test(message))
       return closed === undefined ? errors.at(-1) : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`)
     },
   }

@@ -9,6 +9,7 @@ import { Mirror } from './client/mirror.js'
 import { find, get, list, METADATA } from './client/objects.js'
 import { Watch } from './client/watch.js'
 import { controlPlanePods, etcdReady, readyzAt, recentControlPlanePods, serverVersion } from './control-plane.js'
+import { retriesOfJob } from './jobs.js'
 import { externalServices } from './load-balancers.js'
 import { NodeCache } from './nodes/node-cache.js'
 import { nodeEventCall } from './nodes/node-event.js'
@@ -20,6 +21,7 @@ import { podMoves } from './pods/pod-moves.js'
 import { readPod, type WirePod } from './pods/pod-record.js'
 import { trySuccessor } from './pods/try-successor.js'
 import { CLAIM, readAttachment, readVolume } from './pods/volume-record.js'
+import { withRecentReads } from './recent-workloads.js'
 import { serviceNames } from './service-names.js'
 import { NO_TEST_PODS } from './test-pod/manifest.js'
 import { kubernetesTestPods } from './test-pod/test-pods.js'
@@ -49,8 +51,10 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     read: readAttachment,
     made: (one) => one,
   })
+  const workloads = kubernetesWorkloads(api, pods)
   return {
-    ...kubernetesWorkloads(api, pods),
+    ...workloads,
+    ...withRecentReads(workloads, pods),
     testPods: kubernetesTestPods(api),
     identity: async (signal) => {
       const call = { doing: 'read the identity of the cluster', path: '/api/v1/namespaces/kube-system' }
@@ -105,6 +109,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       const path = objectPath('/apis/apps/v1', 'daemonsets', namespace, name)
       return (await find(api, { doing: `read DaemonSet ${namespace}/${name}`, path }, ANY, signal)) !== null
     },
+    retriesOfJob: (namespace, name, signal) => retriesOfJob(api, namespace, name, signal),
     ...podMoves(api, pods.recordOf),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     tryEviction: (pod, signal) => evict(api, pod, null, signal, 'dryRun'),

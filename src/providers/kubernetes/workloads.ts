@@ -4,7 +4,7 @@ import { keyOf } from '../../core/model/machine-key.js'
 import { podName } from '../../core/model/pods.js'
 import type { Replicas } from '../../core/model/workload-state.js'
 import { partsOf, type Workload } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
+import { isForbidden } from '../../ports/errors.js'
 import { withSlowReads } from '../../ports/slow-reads.js'
 import type { ListedWorkload, Workloads } from '../../ports/workloads.js'
 import type { KubernetesApi } from './client/api.js'
@@ -93,7 +93,7 @@ export function kubernetesWorkloads(api: KubernetesApi, pods: PodCache): Workloa
       try {
         return (await Promise.all(LISTED_KINDS.map((kind) => listKind(api, kind, signal)))).flat()
       } catch (error) {
-        if (error instanceof PortError && error.notAllowed) return 'forbidden'
+        if (isForbidden(error)) return 'forbidden'
         throw error
       }
     },
@@ -127,8 +127,12 @@ function refusalOf({ status }: Pick<z.infer<typeof WORKLOAD>, 'status'>): Pick<W
   return whyPodsAreRefused(status) === null ? {} : { getsNoSuccessors: true }
 }
 
-function replicasOf({ spec, status }: Omit<z.infer<typeof WORKLOAD>, 'metadata'>): Replicas {
+function replicasOf({
+  spec,
+  status,
+}: Omit<z.infer<typeof WORKLOAD>, 'metadata'>): Replicas & Pick<Workload, 'runsAlone'> {
   return {
+    ...(spec.strategy?.type === 'Recreate' && spec.replicas === 1 && { runsAlone: true }),
     ready: status?.readyReplicas ?? status?.numberReady ?? 0,
     wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
   }
@@ -138,14 +142,13 @@ async function listKind(api: KubernetesApi, kind: string, signal: AbortSignal): 
   const call = { doing: `list the ${kind}s`, path: `/apis/apps/v1/${kind.toLowerCase()}s` }
   const read = (item: unknown): ListedWorkload => {
     const { metadata, ...counts } = understood(item, WORKLOAD, call.doing)
-    const { template, strategy, replicas } = counts.spec
+    const { template } = counts.spec
     const nodeName = kind !== 'DaemonSet' && BINDING.safeParse(template).data?.spec.nodeName
     return {
       id: `${kind} ${metadata.namespace}/${metadata.name}`,
       ...replicasOf(counts),
       ...refusalOf(counts),
       ...(nodeName ? { nodeName } : {}),
-      ...(strategy?.type === 'Recreate' && replicas === 1 && { runsAlone: true }),
       ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),
     }
   }

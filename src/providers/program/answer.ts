@@ -35,8 +35,7 @@ const answer = z.object({
     .refine((all) => new Set(all.map(({ id }) => id)).size === all.length, 'two machines have the same id')
     .nullish(),
   error: failure,
-  // An older driver may pass on its platform's field with this name.
-  operation: z.string().min(1).max(2_000).nullish().catch(null),
+  operation: z.string().min(1).max(2_000).nullish(),
   operationError: failure,
 })
 

@@ -7,6 +7,7 @@ export const programOptions = z
     program: z
       .string()
       .refine((text) => isBuiltIn(text) || text.includes('/'), `must be ${BUILT_IN_NAMES}, or a path such as ./driver`)
+      .refine((text) => !text.endsWith('examples/proxmox/driver.mjs'), `no longer exists; write program: ${PROXMOX}`)
       .describe(`the driver: ${BUILT_IN_NAMES}, or the path of an executable on the worker`),
     targets: z
       .array(z.string().min(1))

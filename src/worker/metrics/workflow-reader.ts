@@ -93,7 +93,7 @@ export class WorkflowReader {
       const result = status === 'done' ? asResult(await this.#client.workflow.result(run.workflowId, run.runId)) : null
       const cluster = result?.cluster ?? (await clusterOf(this.#client, run))
       if (result?.outcome === 'stored' || typeof cluster !== 'string') return null
-      return { run, cluster, status: result?.outcome ?? status }
+      return { run, cluster, status: result?.outcome === 'cancelled' ? result.outcome : status }
     }
     return this.#once(`${run.runId} ${status}`, identify).catch((error: unknown) => {
       // Temporal has deleted the run, but still lists it.

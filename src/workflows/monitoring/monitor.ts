@@ -2,6 +2,7 @@ import type { TemporalFailure } from '@temporalio/common'
 import { CancellationScope, condition, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
 import { metricsQuery } from '../../api/monitoring.js'
 import type { RolloutResult } from '../../api/results.js'
+import { whyIncomplete } from '../../core/account/say-missed.js'
 import { sayChange } from '../../core/description/say.js'
 import { andLostData } from '../../core/findings/lost-data.js'
 import { holdCommands, type Reader } from '../../core/findings/reader.js'
@@ -19,6 +20,7 @@ import type { Notification } from '../../core/monitoring/notification.js'
 import { startTiming, type Timing, withProgress } from '../../core/monitoring/timing.js'
 import { type Stop, stopLines } from '../../core/remedies/stop.js'
 import { counted } from '../../core/text/lists.js'
+import { capitalized } from '../../core/text/sentences.js'
 import { team } from '../starter.js'
 import { resultIn } from '../stop-message.js'
 import { notify } from './notify.js'
@@ -77,7 +79,7 @@ export class Monitor {
       metricsQuery,
       () => {
         const { view } = this.fleet
-        const quarantined = view.quarantined?.length ?? 0
+        const quarantined = view.quarantined.length
         return {
           progress: this.rollout.progress(),
           timing: this.monitored.timing,
@@ -95,6 +97,11 @@ export class Monitor {
     this.subscriptions = spec.notify
     for (const [index, one] of spec.notify.entries())
       if (one.events.includes('blocked')) void CancellationScope.nonCancellable(() => this.reportBlocks(one, index))
+  }
+
+  /** For a rollout that has announced its start before. */
+  skipStart(): void {
+    this.monitored.hasStarted = true
   }
 
   see(progress: Progress): void {
@@ -120,8 +127,14 @@ export class Monitor {
     } else if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
       const cluster = end.state === null ? 'the cluster state is unknown' : sayCluster(end.state, end.applications)
-      const state = `${counted(done.count, 'node')} done${left}${butLostPods(end.lostPods)}${andLostData(end.lostData)}. ${cluster.replace('t', 'T')}`
-      this.send('done', [state, ...told, ...warnings.slice(0, MOST_WARNINGS)], this.subscriptions, data)
+      const state = `${counted(done.count, 'node')} done${left}${butLostPods(end.lostPods)}${andLostData(end.lostData)}. ${capitalized(cluster)}`
+      const lacks = outcome === 'incomplete' ? [`The job is not complete: ${whyIncomplete(end)}`] : []
+      this.send(
+        outcome === 'incomplete' ? 'failed' : 'done',
+        [...lacks, state, ...told, ...warnings.slice(0, MOST_WARNINGS)],
+        this.subscriptions,
+        data,
+      )
     }
     this.subscriptions = []
   }

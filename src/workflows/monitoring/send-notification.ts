@@ -1,4 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow'
+import { GENERATION } from '../../api/generation.js'
 import type { Envelope, NotificationActivities } from '../../api/monitoring.js'
 import { withActivityErrors } from '../activity-errors.js'
 
@@ -13,7 +14,10 @@ export const sendNotification = withActivityErrors(
   async (endpoints: readonly string[], envelope: Envelope): Promise<void> => {
     const ends = await Promise.allSettled(
       endpoints.map((endpoint) =>
-        deliverNotification.executeWithOptions({ summary: endpoint }, [{ endpoint, envelope }]),
+        deliverNotification.executeWithOptions({ summary: endpoint }, [
+          { endpoint, envelope },
+          { generation: GENERATION },
+        ]),
       ),
     )
     for (const end of ends) if (end.status === 'rejected') throw end.reason

@@ -1,3 +1,4 @@
+import { sayBoth } from '../../core/text/sentences.js'
 import type { FailedStep } from '../outcome.js'
 import type { Strategy } from '../strategies/strategy.js'
 import { markFailed } from './mark-failed.js'
@@ -28,7 +29,7 @@ export async function compensate(node: RollingNode, strategy: Strategy, error: u
       break
     }
     // This step waits until the provider responds again.
-    const power = await markFailed(rollout, node.job, { ...failed, message: sayBoth(failed.message, notBack.why) })
+    const power = await markFailed(rollout, node.job, { ...failed, message: sayNotBack(failed.message, notBack.why) })
     if (!notBack.isOpen || power !== 'stopped') break
   }
   return 'failed'
@@ -57,9 +58,6 @@ async function returnAsBefore(
 }
 
 /** The way back often fails for the same reason as the change. Do not print that reason twice. */
-function sayBoth(failure: string, notBack: string): string {
-  if (notBack === failure) return `${failure}; restoring the node failed for the same reason`
-  const reason = failure.replace(/^could not [^:]+(?=: )/, '')
-  const same = ' for the same reason'
-  return `${failure}; ${notBack.replace(`(${failure})`, `(${same.trim()})`).replace(`: ${failure}`, same).replace(reason, same)}`
+function sayNotBack(failure: string, notBack: string): string {
+  return notBack === failure ? `${failure}; restoring the node failed for the same reason` : sayBoth(failure, notBack)
 }

@@ -21,7 +21,7 @@ export async function verify(node: RollingNode, checks: readonly VerifyJob[]): P
 
 /** Returns the node to service, but only in the state that has passed the verification (K3). */
 export async function uncordon(node: RollingNode): Promise<void> {
-  const { startupTaints = [] } = node.rollout.spec.limits
+  const { startupTaints } = node.rollout.spec.limits
   for (let verifications = 1; node.passed !== null; verifications++) {
     const input = { ...node.job, verified: node.passed.node, startupTaints }
     const { kind, staysCordoned } = await node.run('uncordon', step('uncordonNode', { summary: node.name }, input))

@@ -2,8 +2,10 @@ import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio
 import type { Concluded, Released } from '../../api/activities.js'
 import { failedOf, RELEASE_COMMAND } from '../../api/failures.js'
 import type { RolloutResult } from '../../api/results.js'
+import { whyIncomplete } from '../../core/account/say-missed.js'
 import type { Proof } from '../../core/change/verdict.js'
 import { averageSeconds } from '../../core/choice/node-times.js'
+import { stopOfCancel } from '../../core/monitoring/end-story.js'
 import { bounded } from '../../core/text/lists.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { startLeftMachines } from '../after-reset.js'
@@ -24,14 +26,17 @@ export async function release(rollout: Rollout, claimed: Ending, proof: Proof | 
     seconds: Math.round((Date.now() - Date.parse(rollout.display.progress().startedAt)) / 1000),
     ...(found?.account && { account: found.account }),
     ...(found?.drain && { drain: found.drain }),
-    ...(applications && { applications }),
+    ...(applications && { applications: { ...applications, ...rollout.display.lostIn(ending.kind === 'done') } }),
     ...(found?.changedNodes && { changedNodes: found.changedNodes }),
   }
   if (ending.kind === 'failed') throw rolloutFailure(result, ending.failures, rollout.display.reader)
   if ('why' in released) throw notReleased(result, released.why)
   if (ending.kind === 'cancelled' && ending.natively)
     throw new CancelledFailure('The rollout was cancelled, and its final cleanup succeeded', [result])
-  return result
+  if (ending.kind === 'done' && whyIncomplete(result) !== null) return { ...result, outcome: 'incomplete' }
+  if (ending.kind === 'done' && result.drain?.doubts?.length === 0) return { ...result, allClear: true }
+  // Nobody has asked for this end, so its reader needs the ways on.
+  return rollout.requests.isHandedOver ? { ...result, remedies: stopOfCancel(result).remedies } : result
 }
 
 /** Ends a request that only stores settings. */
@@ -88,7 +93,7 @@ async function cleanUp(
     ...(ending.kind !== 'done' && { stop: stopSoFar(ending, display) }),
     ...(applied.length > 0 && { applied }),
     ...applications,
-    startupTaints: limits.startupTaints ?? [],
+    startupTaints: limits.startupTaints,
   }
   const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
   try {

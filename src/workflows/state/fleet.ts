@@ -53,7 +53,7 @@ export class Fleet {
 
   constructor(earlier: Partial<CarriedFleet>, requests: Requests, show: () => void) {
     this.nodes = new NodeSteps(earlier.lastSteps ?? [])
-    this.view = earlier.view ?? { counts: [], skipped: [], notes: [] }
+    this.view = earlier.view ?? { counts: [], skipped: [], notes: [], quarantined: [] }
     this.batchNumber = earlier.batchNumber ?? 0
     this.done = earlier.done ?? NO_NAMES
     this.deleted = earlier.deleted ?? NO_NAMES
@@ -172,7 +172,7 @@ export class Fleet {
   }
 
   private quarantinedExcept(node: BatchNode): NonNullable<FleetView['quarantined']> {
-    return (this.view.quarantined ?? []).filter(({ name }) => name !== batchNodeName(node))
+    return this.view.quarantined.filter(({ name }) => name !== batchNodeName(node))
   }
 
   private countDone(node: BatchNode): void {

@@ -61,9 +61,10 @@ export class NodeSteps {
       .map(({ of: { machineId, node, surge, pool, zone }, shown }) => ({
         machineId,
         node,
+        pool,
         isDraining: shown.step === 'drain',
         ...(this.queued.has(machineId) && { isQueued: true as const }),
-        ...(surge === undefined ? {} : { surge, pool, zone }),
+        ...(surge === undefined ? {} : { surge, zone }),
       }))
   }
 

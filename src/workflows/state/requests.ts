@@ -1,3 +1,4 @@
+import { HAND_OVER } from '../../api/generation.js'
 import type { Position } from '../../core/model/batch.js'
 import type { Progress } from '../../core/model/progress.js'
 import { Resets } from './resets.js'
@@ -11,6 +12,8 @@ export interface CancelRequest {
 /** What operators have asked of the running rollout. Approvals outlive it, so they belong to the change. */
 export class Requests {
   readonly resets = new Resets()
+  /** True if an older generation has begun the rollout. */
+  isHandedOver = false
   paused: boolean
   cancel: CancelRequest
   maxUnavailable: Position['maxUnavailable']
@@ -30,6 +33,11 @@ export class Requests {
     if (this.cancel.kind === 'now' || (this.cancel.kind !== 'no' && !now)) return false
     this.cancel = { kind: now ? 'now' : 'betweenBatches', by, at: new Date().toISOString() }
     return true
+  }
+
+  handOver(): void {
+    this.isHandedOver = true
+    this.askToCancel(HAND_OVER.now, HAND_OVER.by)
   }
 
   setMaxUnavailable(byPool: Position['maxUnavailable']): void {

@@ -15,7 +15,7 @@ export interface RolloutState {
   readonly display: Display
 }
 
-/** The state for the next run, in the flat form that releases read and write. A missing field has its start value. */
+/** The state for the next run. A missing field has its start value. */
 export type Carried = Partial<
   Pick<Requests, 'paused' | 'cancel'> &
     KnownChange & { readonly steering: SteeringState } & CarriedFleet &

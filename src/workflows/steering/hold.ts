@@ -2,7 +2,6 @@ import { condition } from '@temporalio/workflow'
 import { approvalRequest } from '../../core/admission/approval-request.js'
 import type { Held } from '../../core/admission/rule.js'
 import { nextCheckMs } from '../../core/admission/soak.js'
-import { outsideWindows } from '../../core/admission/window.js'
 import type { Hold, HoldKind } from '../../core/model/hold.js'
 import type { Rollout } from '../rollout.js'
 
@@ -21,15 +20,6 @@ export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => b
   await rollout.display.showHold(shown(held, rollout), () =>
     wakeAtMs === null ? condition(isOver) : condition(isOver, Math.max(1, wakeAtMs - Date.now()), { summary }),
   )
-}
-
-/** For work that disturbs applications, but begins no node. */
-export async function untilWindowOpens(rollout: Rollout, pool: string): Promise<void> {
-  const held = outsideWindows({ ...rollout.steeringFacts('cordon'), pool }, 'cordon')
-  if (held.kind !== 'hold' || held.untilMs === null) return
-  const ms = Math.max(1, held.untilMs - Date.now())
-  await rollout.display.showHold(shown(held, rollout), () => condition(() => !rollout.admits('begin'), ms))
-  rollout.display.endHold()
 }
 
 /** Soaks and the time limits of approvals go on during a pause. */

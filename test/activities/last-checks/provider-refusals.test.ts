@@ -35,7 +35,7 @@ describeRollout('a refusal of the provider after the plan', { judgesItself: true
 
   function preflight(job: ChangeJob) {
     const batch = { pool: 'worker', type: 'worker', recovery: false, nodes: [job.node] } as const
-    return steps.start('preflightBatch', { ...job, batch, position: START_POSITION })
+    return steps.start('preflightBatch', { ...job, batch, position: START_POSITION, running: [] })
   }
 
   it('lets the node wait until the refusal ends', async () => {
@@ -108,7 +108,7 @@ describeRollout('a refusal of the provider after the plan', { judgesItself: true
     await steps.run('undoNodes', { ...job, jobs: [job] })
     const choice = steps.start(
       'chooseNodes',
-      { ...job, position: START_POSITION },
+      { ...job, position: START_POSITION, running: [] },
       job.spec.limits.preflightSeconds + 1,
     )
 

@@ -43,12 +43,7 @@ describeRollout('the scenes of pools and of the test pod', {}, (bed) => {
     const { stage } = await untilHold(handle, 'approval')
     await handle.executeUpdate('approve', { args: [{ stage, by: 'ops' }] })
     await record.end('small-pools', handle)
-
-    const markers = (await handle.fetchHistory()).events?.flatMap((one) => one.markerRecordedEventAttributes ?? [])
-    const patches = markers?.flatMap(({ details }) => Object.values(details ?? {}).flatMap((one) => one.payloads ?? []))
-    expect(patches?.map(({ data }) => Buffer.from(data ?? []).toString()).join()).toMatch(
-      /unreached-approval.*next-pool-waits/,
-    )
+    expect(offerings(bed)).toEqual(['large', 'large'])
   })
 
   it('a test pod that passes', async () => {
@@ -57,7 +52,7 @@ describeRollout('the scenes of pools and of the test pod', {}, (bed) => {
     await record.startWorker()
     let saved: Promise<void> | undefined
     ops.atStopOf('w-1', () => {
-      saved = record.objects('tested-offer', /test.{3}\{.{2}passed/)
+      saved = record.objects('tested-offer', /test.{3}\{[^}]*passed/)
       return saved
     })
 
@@ -79,7 +74,7 @@ describeRollout('the scenes of pools and of the test pod', {}, (bed) => {
     const verify = { ...PATIENT.verify, timeout: '15s', testPod: {} }
     await record.rollout('cut-off', bed.spec({ ...PATIENT, pools: { worker: LARGE }, verify }), 'VerifyFailed')
 
-    await record.objects('cut-off', /^(?=.*alsoPassed)(?=.*checks)(?=.*outages.{6}StatefulSet)(?=.*aim).*doubtedNodes/)
+    await record.objects('cut-off', /^(?=.*mtu)(?=.*checks)(?=.*outages.{6}StatefulSet)(?=.*aim).*doubtedNodes/)
     expect(await cordonedOf(bed)).toEqual(['w-1'])
   })
 })

@@ -26,6 +26,8 @@ const READERS = [
   'core/groups/spare-mark',
   'core/drain/detached',
   'providers/kubernetes/pods/pod-stop',
+  'providers/kubernetes/records/drain-data',
+  'core/marks/drain',
 ]
 
 /**

@@ -123,8 +123,9 @@ export class ChaosBed {
       kubernetes: { kubeconfig: this.kubeconfig },
       machines: { provider: 'simulated', url: cluster.cloud.url, cluster: cluster.name },
       pools: { worker: { offering: 'large', rootDiskGiB: 80, maxUnavailable } },
+      slowStart: false,
       rollout: true,
-      verify: { settle: 0 },
+      verify: { testPod: false, settle: 0 },
     }
   }
 

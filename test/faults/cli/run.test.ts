@@ -1,8 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { isAlive } from '../../../src/local/processes.js'
-import { addBarePod } from '../../support/rollout/batch-pods.js'
+import { addBudget } from '../../support/rollout/batch-pods.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { localServerPid, stopLocalServer, temporalCli } from '../../support/rollout/local-commands.js'
+import { place } from '../../support/rollout/placed-pods.js'
 import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { workflowBundle } from '../../support/temporal/bundle.js'
 import { waitUntil } from '../../support/wait.js'
@@ -17,7 +18,8 @@ describe('noderoll run, interrupted while a machine is off', () => {
     commands.file('rollout.json', {
       ...bed.target(),
       pools: { worker: { offering } },
-      verify: { settle: 0 },
+      verify: { settle: 0, testPod: false },
+      slowStart: false,
       rollout: true,
     })
   const untilOff = () => waitUntil(() => isOff, { for: 'a stopped machine', timeoutMs: 300_000 })
@@ -93,7 +95,8 @@ describe('noderoll run, interrupted while a machine is off', () => {
   })
 
   it('shows the plan on the terminal if stdout goes to a file, and says why --strict starts nothing', async () => {
-    await addBarePod(bed.kube.api, 'bare', 'w-1')
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+    await addBudget(bed.kube.api, 'db', 1)
 
     const screen = commands.screenInto('run.log', [...RUN, '--strict'])
 

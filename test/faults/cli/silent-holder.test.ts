@@ -12,7 +12,8 @@ const LIMIT_MS = 480_000
 
 describeRollout('the lock of noderoll run, seen from another computer', {}, (bed) => {
   const runner = (USER: string, more = {}) => {
-    const spec = { ...bed.target(), pools: { worker: { offering: 'large' } }, verify: { settle: 0 }, rollout: true }
+    const quick = { verify: { settle: 0, testPod: false }, slowStart: false }
+    const spec = { ...bed.target(), pools: { worker: { offering: 'large' } }, ...quick, rollout: true }
     return freshRunner({ ...spec, ...more }, { USER })
   }
   const machines = () => bed.cluster.cloud.machinesOf('prod').map(({ power, offering }) => `${power} ${offering}`)

@@ -1,6 +1,7 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { BED, Living, REBOOT, RESIZE } from '../../rollout/living/living.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { announcedOutages, fillCluster, type SizedApp } from '../../support/rollout/full-cluster.js'
 
@@ -35,10 +36,10 @@ function fitting(candidates: readonly SizedApp[], workers: number, percent: numb
   return Object.fromEntries(apps.map((app, at) => [`app${at}`, app]))
 }
 
-describeRollout('the plan names each workload that goes down', BED, (bed) => {
+describeRollout('the plan names each workload that goes down', BED, async (bed) => {
   const ops = new Living(bed)
 
-  it.each(fc.sample(fc.noBias(CLUSTER), Number(process.env.NODEROLL_RANDOM_CASES ?? 3)))(
+  it.each(await fc.sample(fc.noBias(CLUSTER), { numRuns: Number(process.env.NODEROLL_RANDOM_CASES ?? 3) }))(
     '%#: a $job of $workers nodes, $atOnce at a time, which are $percent percent full',
     async ({ workers, percent, job, atOnce, candidates }) => {
       await bed.startCluster({ workers })
@@ -50,12 +51,12 @@ describeRollout('the plan names each workload that goes down', BED, (bed) => {
 
       const end = await ops.run(spec)
 
-      const story = JSON.stringify([ops.said, ops.stops(), plan.impact, plan.warnings, apps])
+      const story = JSON.stringify([ops.said, ops.stops(), plan.impact, warningsOf(plan), apps])
       expect(
         down().filter((app) => !announcedOutages(plan).includes(app)),
         story,
       ).toEqual([])
-      const foreseen = [plan.predictedFailures.length === 0 && 'done', plan.warnings.length > 0 && 'DrainBlocked']
+      const foreseen = [plan.predictedFailures.length === 0 && 'done', warningsOf(plan).length > 0 && 'DrainBlocked']
       expect(foreseen, story).toContain(end)
     },
   )

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { CRASHES, Living, RESIZE } from '../../rollout/living/living.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
@@ -14,7 +14,10 @@ const STORY = fc.record({
   fate: fc.constantFrom('turns unready', 'crashes', 'loses its node label', 'is scaled to zero', 'is deleted'),
 })
 const KNOWN = { origin: 'is installed', replicas: 2, node: 'w-4', fate: 'crashes' } as const
-const STORIES = [KNOWN, ...fc.sample(fc.noBias(STORY), Number(process.env.NODEROLL_RANDOM_CASES ?? 2))]
+const STORIES = [
+  KNOWN,
+  ...(await fc.sample(fc.noBias(STORY), { numRuns: Number(process.env.NODEROLL_RANDOM_CASES ?? 2) })),
+]
 
 describeRollout('a new worker before each activity changes no verdict', { judgesItself: true }, (bed) => {
   const ops = new Living(bed)

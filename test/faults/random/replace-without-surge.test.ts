@@ -1,3 +1,3 @@
 import { describeRandomRollouts } from '../../support/strategies/random-rollouts.js'
 
-describeRandomRollouts('replace without surge')
+await describeRandomRollouts('replace without surge')

@@ -1,3 +1,3 @@
 import { describeRandomRollouts } from '../../support/strategies/random-rollouts.js'
 
-describeRandomRollouts('restart')
+await describeRandomRollouts('restart')

@@ -12,7 +12,9 @@ describeRollout('the API requests of a batch', {}, (bed) => {
 
     const end = await bed.roll({ pools: { worker: { offering: 'large' } } })
 
-    expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1', 'w-2', 'w-3'] } } })
+    // The other Nodes still report their old size.
+    const message = expect.stringContaining('w-4: the Node is much smaller')
+    expect(end).toMatchObject({ type: 'Incomplete', message, result: { done: { names: ['w-1', 'w-2', 'w-3'] } } })
     await bed.kube.audit.settled()
     const asked = await bed.kube.audit.since(before, { user: 'noderoll' })
     const patches = asked.map(({ verb, resource }) => verb === 'patch' && resource === 'nodes')

@@ -113,7 +113,7 @@ describeRollout('the recovery of nodes before a rollout', { keepsWorker: true },
     const end = await bed.roll({ ...TO_LARGE, startStopped: false })
 
     expect(end).toMatchObject({
-      kind: 'completed',
+      type: 'Incomplete',
       result: {
         done: { names: ['w-1', 'w-3'] },
         skipped: [{ name: 'w-2', pool: 'worker', why: 'its machine is stopped, and startStopped is false' }],
@@ -278,7 +278,7 @@ describeRollout('the recovery of nodes before a rollout', { keepsWorker: true },
     const end = await bed.roll(TO_LARGE)
 
     expect(end).toMatchObject({
-      kind: 'completed',
+      type: 'Incomplete',
       result: {
         done: { names: ['w-1'] },
         skipped: [{ name: 'w-2', why: 'the node has annotations that noderoll cannot read (noderoll.io/acting)' }],

@@ -28,6 +28,7 @@ describeRollout('a replacement of an instance that another client deletes', { ke
     expect((await bed.nodes()).map((node) => [marksOf(node), isCordoned(node)])).toEqual([[[], false]])
   }
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each(STEPS)('VMSS-05 continues if the instance no longer exists at the step %s', async (step) => {
     const old = await start()
     bed.beforeStep = async (activity) => {
@@ -41,6 +42,7 @@ describeRollout('a replacement of an instance that another client deletes', { ke
     await expectReplacedWithoutDeletion()
   })
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each(STEPS)('VMSS-05 only waits if the deletion is in progress at the step %s', async (step) => {
     const old = await start()
     bed.beforeStep = async (activity) => {

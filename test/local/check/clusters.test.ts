@@ -38,7 +38,12 @@ const STARTING = {
 }
 const SPREAD = {
   topologySpreadConstraints: [
-    { maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'DoNotSchedule' },
+    {
+      maxSkew: 1,
+      topologyKey: 'kubernetes.io/hostname',
+      whenUnsatisfiable: 'DoNotSchedule',
+      labelSelector: { matchLabels: { app: 'web' } },
+    },
   ],
 }
 const CLAIM = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
@@ -54,9 +59,9 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
   ],
   ['two nodes', { nodes: { a: {}, b: {} }, apps: { web: { on: ['a', 'b'] } } }, ['replicasGather web b yes/no']],
   [
-    'two nodes, and a strict spread that may keep the pods apart',
+    'two nodes, and a strict spread that keeps the pods apart',
     { nodes: { a: {}, b: {} }, apps: { web: { on: ['a', 'b'], spec: SPREAD } } },
-    ['replicasGather web b maybe/no', 'podWithoutNode web a,b maybe/maybe'],
+    ['podWithoutNode web a,b yes/yes'],
   ],
   [
     'two managed nodes, where a pod may wait for a new node instead of gathering',

@@ -1,5 +1,6 @@
 // Each cluster has the workload `bad`, and healthy twins that look like it.
-import { describe, expect, it } from 'vitest'
+import { channel } from 'node:diagnostics_channel'
+import { describe, expect, it, vi } from 'vitest'
 import { checkText } from '../../../src/cli/output/check-text.js'
 import { checkCluster } from '../../../src/client/index.js'
 import { type Fixed, type FixedApp, fixedCluster, linesOf, onlyOn } from './fixed-cluster.js'
@@ -133,7 +134,13 @@ describe('data', () => {
   it('finds the one deleted claim among very many, with a role that may not list them', async () => {
     const mounts = Object.fromEntries(Array.from({ length: 101 }, (_, index) => [`/${index}`, `claim-${index}`]))
 
+    const [connecting, count] = [channel('undici:client:beforeConnect'), vi.fn()]
+    connecting.subscribe(count)
+
     const report = await check({ apps: { bad: { on: ['a'], mounts } }, claims: { 'claim-100': { isDeleted: true } } })
+
+    connecting.unsubscribe(count)
+    expect(count.mock.calls.length).toBeLessThan(50)
 
     expect(report).toMatchObject({ unchecked: [], findings: { 0: { code: 'claimDeleted', volumes: ['claim-100'] } } })
   })

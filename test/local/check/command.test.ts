@@ -47,13 +47,13 @@ it('does not pass --strict if it may not read the budgets', async () => {
   expect(stdout).toMatch(/unknown whether a drain fails.*you may not read poddisruptionbudgets/s)
 })
 
-it('advises only the role that reads, if it may not list the pods of all namespaces', async () => {
+it('advises the role that reads, if it may not list the pods of all namespaces', async () => {
   const { code, stderr } = await commands.run(['check'], {
     KUBECONFIG: await fixedCluster({ nodes, without: ['pods'] }),
   })
 
   expect(code).toBe(3)
-  expect(stderr.match(/deploy\/\S+/g)).toEqual(['deploy/read-only.yaml'])
+  expect(stderr.replace(/\s+/g, ' ')).toContain('for a plan or a check those of deploy/read-only.yaml')
 })
 
 describe('for one team', () => {

@@ -32,13 +32,13 @@ it.each<[string, Case, RegExp, Case]>([
   [
     'no new node',
     { nodes: OLD, apps: web() },
-    /^refusal noNewNode: .*, add --autoscaler$/,
+    /^refusal noNewNode: .*, use --autoscaler$/,
     { nodes: OLD, apps: web(), options: AUTOSCALER },
   ],
   [
     'too little room',
     { nodes: { ...OLD, x: inPool('new') }, apps: web({ cpu: 3 }) },
-    /^refusal noRoom: pods of default\/web .* add --autoscaler/,
+    /^refusal noRoom: pods of default\/web .* use --autoscaler/,
     { nodes: { ...OLD, x: inPool('new') }, apps: web({ cpu: 3 }), options: AUTOSCALER },
   ],
   [
@@ -67,7 +67,7 @@ it.each<[string, Case, RegExp, Case]>([
   ],
   [
     'overlapping selectors',
-    { nodes, options: { to: `${ZONE}=one` } },
+    { nodes, options: { selector: undefined, nodes: ['a', 'b'], to: `${ZONE}=one` } },
     /^refusal selectorsOverlap: a, b would be old and new/,
     { nodes, options: { selector: undefined, nodes: ['a', 'node/b'] } },
   ],
@@ -80,7 +80,7 @@ it.each<[string, Case, RegExp, Case]>([
   [
     'a pod without a controller',
     { nodes, apps: { debug: { on: ['a'], kind: 'Pod' } } },
-    /^refusal podRefused: .* add --force/,
+    /^refusal podRefused: .* use --force/,
     { nodes, apps: { debug: { on: ['x'], kind: 'Pod' } } },
   ],
   [
@@ -178,7 +178,7 @@ describe('the drain at the end of a check', () => {
     ['the first node with applications', { nodes, apps: web({ on: ['b', 'x'] }) }, {}, 'b'],
     ['no blocked node', { nodes, apps: { ...web(), debug: { on: ['a'], kind: 'Pod' } } }, {}, 'b'],
     ['no node with data', { nodes, apps: { ...web(), db: { on: ['a'], ...DATA } } }, {}, 'b'],
-    ['the option for data', { nodes, apps: web(DATA) }, { nodes: ['a'] }, 'a --delete-emptydir-data'],
+    ['the option for data', { nodes, apps: web(DATA) }, { nodes: ['a'] }, 'a --accept-data-loss default/web'],
     ['none for scratch files', { nodes, apps: web({ mounts: { '/tmp': { emptyDir: {} } } }) }, { nodes: ['a'] }, 'a'],
     ['the selector', { nodes, apps: web() }, { selector: 'pool=old' }, '-l pool=old'],
     ['a fix, if no node has room', FULL, {}, 'a, after a fix'],
@@ -209,7 +209,7 @@ describe('the command', () => {
 
     expect([refused.code, doubted.code]).toEqual([7, 0])
     expect(refused.stdout).toMatch(
-      /noderoll refuses to begin\n.*after a fix:\n {2}noderoll drain a b --to pool=new\n$/s,
+      /noderoll refuses to begin\n.*after a fix:\n {2}noderoll drain a b --to pool=new --ignore '\*\/web'\n$/s,
     )
     expect(doubted.stdout).toMatch(/the old nodes must stay\n.*\n {2}noderoll drain -l pool=old --to pool=new\n$/s)
   })

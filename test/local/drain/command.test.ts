@@ -49,14 +49,19 @@ describeRollout('noderoll drain in an empty folder', {}, (bed) => {
     const start = await bed.kube.audit.mark()
 
     const refused = await shell.run(`drain w-1 ${AT_ONCE}`)
-    const asked = await shell.run('drain w-1 --force --delete-emptydir-data --accept-data-loss db')
+    await shell.commands.file('skip.json', { workloads: { skip: [{ matchLabels: { app: 'db' } }] } })
+    const asked = await shell.run('drain w-1 --force --accept-data-loss default/cache,db -f skip.json')
 
     expect([refused.code, asked.code]).toEqual([3, 2])
-    for (const part of [/default\/cache.*--delete-emptydir-data/, /default\/debug.*--force/, /--accept-data-loss db/])
+    for (const part of [
+      /default\/cache.*--accept-data-loss default\/cache/,
+      /default\/debug.*--force/,
+      /name db with --accept-data-loss/,
+    ])
       expect(refused.text).toMatch(part)
     expect(refused.text).not.toContain('default/scratch')
     expect(asked.stderr).toMatch(
-      /Drain w-1 in prod\?.* Data of default\/db.*default\/cache will be lost\. 2 workloads will go down/,
+      /Drain w-1 in prod-\w+\?.* Data of default\/db.*default\/cache will be lost\. 2 workloads may go down/,
     )
     await bed.kube.audit.settled()
     expect((await bed.kube.audit.writes(start, 'admin')).filter(({ uri }) => !uri.includes('dryRun'))).toEqual([])

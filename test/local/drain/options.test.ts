@@ -56,7 +56,7 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
     const { code, text } = await run(`drain w-1 -f drain.yaml --kubeconfig other ${AT_ONCE}`)
 
     expect([code, await cordonedNodes(bed), await nodesOf(bed, 'debug')], text).toEqual([0, ['w-1'], ['w-1']])
-    expect(text).toMatch(/other: w-1 is cordoned.*kubectl (?=.*--kubeconfig \S*other).*uncordon/)
+    expect(text).toMatch(/other-\w+: w-1 is cordoned.*kubectl (?=.*--kubeconfig \S*other).*uncordon/)
   })
 
   it('-f can force a drain past a budget', async () => {
@@ -150,7 +150,9 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
     await api.ok('DELETE', CLAIM)
     const shell = await drainShell(bed)
 
-    const { code, text } = await shell.run(`drain w-1 --accept-data-loss db ${AT_ONCE}`)
+    await shell.commands.file('skip.json', { workloads: { skip: [{ matchLabels: { app: 'db' } }] } })
+
+    const { code, text } = await shell.run(`drain w-1 --accept-data-loss db -f skip.json ${AT_ONCE}`)
 
     expect([code, await nodesOf(bed, 'db')], text).toEqual([0, ['w-2']])
     expect(text).toMatch(/w-1 is empty and cordoned.*data of default\/db is lost/)
@@ -163,7 +165,7 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
     const { commands, run } = await drainShell(bed)
     async function answer(keys: string): Promise<number> {
       const screen = commands.screen(['drain', 'w-1', '--accept-pending', '--ready-timeout', '1m'])
-      await screen.shows('Drain w-1 in prod? 1 workload will go down. [y/N]')
+      await screen.shows('? 1 workload will go down. [y/N]')
       screen.type(keys)
       return screen.ended
     }

@@ -14,6 +14,7 @@ import {
 } from '../../support/rollout/drain-shell.js'
 import { place } from '../../support/rollout/placed-pods.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { freePort } from '../../support/run/ports.js'
 import { waitUntil } from '../../support/wait.js'
 
 describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) => {
@@ -54,6 +55,22 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
     expect(report.text).toMatch(/done.*drain w-1.*1 drained/)
   })
 
+  it('cancel does not reach another cluster whose context has the same name', async () => {
+    await placeBlockedPod()
+    const shell = await drainShell(bed)
+    const drain = await startBlockedDrain(shell)
+    const other = await bed.kube.kubeconfigFile('admin', `https://127.0.0.1:${await freePort()}`, { context: 'prod' })
+
+    const wrong = await shell.run(`cancel --now --kubeconfig ${other}`)
+
+    expect([wrong.code === 0, (await shell.run('status')).text]).toEqual([
+      false,
+      expect.stringContaining('a job is running'),
+    ])
+    await bed.kube.api.ok('DELETE', `${BUDGETS}/db`)
+    expect((await drain.ended).code).toBe(0)
+  })
+
   it('cancel returns the node, and the next drain needs no acceptance', async () => {
     await placeBlockedPod()
     const before = await found(bed)
@@ -83,8 +100,28 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
 
     const cancel = await shell.run('cancel --now')
 
-    expect(cancel.text).toMatch(/the rollout of \S+ will stop soon.*finishes the other nodes in progress/)
+    expect(cancel.text).toMatch(/the rollout of \S+ will stop soon.*finishes each machine/)
     expect([(await resize.ended).code, await cordonedNodes(bed)]).toEqual([5, []])
+  })
+
+  it('status and report keep the fields and the file of a resize that has stopped', async () => {
+    await placeBlockedPod()
+    const shell = await drainShell(bed)
+    await shell.commands.file(
+      'resize.json',
+      bed.spec({ pools: { worker: { offering: 'large' } }, drain: { timeout: '3s' } }),
+    )
+    // `shell.run` allows no field of a spec.
+    const run = async (line: string) => {
+      const { code, stdout, stderr } = await shell.start(line).ended
+      return { code, text: `${stdout} ${stderr}`.replace(/\s+/g, ' ') }
+    }
+    expect((await run('run --file resize.json --yes --node w-1')).code).toBe(1)
+
+    const [status, report] = [await run('status'), await run('report')]
+
+    for (const { text } of [status, report]) expect(text).toMatch(/after 3 s \(drain\.timeout/)
+    expect(report.text).toMatch(/noderoll undo --file \S/)
   })
 
   it('a move with a doubt ends with exit code 8, and release ends the protection of its old nodes', async () => {

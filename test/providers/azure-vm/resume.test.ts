@@ -11,6 +11,8 @@ import { theMachine } from '../machines-contract.js'
 
 const D4 = 'Standard_D4s_v3'
 
+const LIMIT = { seconds: 60 }
+
 /**
  * The first attempt ends after Azure has accepted its request. The second attempt uses a new provider object, as if it
  * ran in another process.
@@ -31,8 +33,8 @@ describe('an activity attempt on Azure after the previous attempt died', () => {
     const error = { code: 'ZonalAllocationFailed', message: 'no room in this zone' }
     arm.faults.add({ call: 'start', count: 1, effect: { kind: 'operationFails', error } })
 
-    const details = await dies((world) => startMachine(world)(job), 'start')
-    const started = await resumes((world) => startMachine(world)(job), details)
+    const details = await dies((world) => startMachine(world)(job, LIMIT), 'start')
+    const started = await resumes((world) => startMachine(world)(job, LIMIT), details)
 
     expect(details).toMatchObject({
       act: 'start',
@@ -52,8 +54,8 @@ describe('an activity attempt on Azure after the previous attempt died', () => {
       if (how === 'unknown') arm.faults.add({ call: 'updateVm', count: 1, effect: { kind: 'forgotten' } })
       const resize = { ...job, offering: D4 }
 
-      const details = await dies((world) => resizeMachine(world)(resize), 'updateVm')
-      await resumes((world) => resizeMachine(world)(resize), details)
+      const details = await dies((world) => resizeMachine(world)(resize, LIMIT), 'updateVm')
+      await resumes((world) => resizeMachine(world)(resize, LIMIT), details)
 
       expect(arm.vm('w-1').size).toBe(D4)
       expect(arm.log.acts(false)).toEqual(['updateVm w-1'])
@@ -61,8 +63,8 @@ describe('an activity attempt on Azure after the previous attempt died', () => {
   )
 
   it('does not start the VM again if the heartbeat details were lost', async () => {
-    await dies((world) => startMachine(world)(job), 'start')
-    const started = await resumes((world) => startMachine(world)(job), undefined)
+    await dies((world) => startMachine(world)(job, LIMIT), 'start')
+    const started = await resumes((world) => startMachine(world)(job, LIMIT), undefined)
 
     expect(started).toEqual({ kind: 'running' })
     expect(arm.log.acts(false)).toEqual(['start w-1'])
@@ -75,7 +77,7 @@ describe('an activity attempt on Azure after the previous attempt died', () => {
     const error = { code: 'OperationPreempted', message: 'preempted by a more recent operation' }
     arm.faults.add({ call: 'start', count: null, effect: { kind: 'operationFails', error, ...how } })
 
-    await expect(resumes((world) => startMachine(world)(job), undefined)).rejects.toMatchObject({
+    await expect(resumes((world) => startMachine(world)(job, LIMIT), undefined)).rejects.toMatchObject({
       type: 'MachineFailed',
       message: expect.stringMatching(/accepted 2 requests .*OperationPreempted: preempted by a more recent/),
     })

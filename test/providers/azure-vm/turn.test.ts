@@ -52,7 +52,11 @@ describe('a stop of an Azure VM at the request rate limit', () => {
   it('CKS-15 waits for its turn first, and checks the cluster lock right before it stops the VM', async () => {
     othersCome(BURST)
     const looks: number[] = []
-    const stopped = stop(new MockActivityEnvironment(environment()), (at) => looks.push(at))
+    const client = {
+      workflow: { getHandle: () => ({ query: async () => ({ kind: 'yes' }) }) },
+      withAbortSignal: (_: unknown, act: () => unknown) => act(),
+    } as never
+    const stopped = stop(new MockActivityEnvironment(environment(), { client }), (at) => looks.push(at))
 
     expect(await stopped).toEqual({ kind: 'stopped' })
 
@@ -98,7 +102,7 @@ describe('a stop of an Azure VM at the request rate limit', () => {
         return { ...connections, records: { lease } }
       },
     } as unknown as World
-    return activity.run(() => stopMachine(watched)({ ...job, spec: SPEC, notAfterSeconds: 60 }))
+    return activity.run(() => stopMachine(watched)({ ...job, spec: SPEC, notAfterSeconds: 60 }, { seconds: 60 }))
   }
 })
 

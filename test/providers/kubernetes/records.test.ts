@@ -146,7 +146,7 @@ describe('the ConfigMap with the cluster record', () => {
 
     const { data, metadata } = await bed.admin.ok('GET', CONFIG_MAP)
     expect(metadata.labels).toEqual({ 'app.kubernetes.io/managed-by': 'noderoll' })
-    expect(data).toMatchObject({ version: '1', cluster: 'prod-eu', state: 'Updating', rollout: HOLDER })
+    expect(data).toMatchObject({ version: '2', cluster: 'prod-eu', state: 'Updating', rollout: HOLDER })
     expect(JSON.parse(data.pools)).toEqual(RECORD.pools)
     expect(JSON.parse(data.before)).toEqual(RECORD.before)
   })
@@ -203,7 +203,7 @@ describe('the ConfigMap with the cluster record', () => {
     const { data, metadata } = await bed.admin.ok('GET', CONFIG_MAP)
     expect(metadata).toMatchObject({ labels: { team: 'blue' }, annotations: { note: 'hands off' } })
     expect(data).toEqual({
-      version: '1',
+      version: '2',
       pools: '{}',
       poolOrder: '[]',
       remark: 'written by an administrator',
@@ -220,7 +220,7 @@ describe('the ConfigMap with the cluster record', () => {
   })
 
   it.each([
-    ['from a newer version', { version: '2' }, /has version "2", but this noderoll needs version "1"/],
+    ['from a newer version', { version: '3' }, /has version "3", but this noderoll reads only versions up to "2"/],
     ['without a version', { hello: 'world' }, /has no version/],
     ['with invalid JSON', { version: '1', pools: '{' }, /an invalid value at pools: is not valid JSON/],
     ['with an unknown state', { version: '1', state: 'Fine' }, /an invalid value at state/],

@@ -142,12 +142,6 @@ describe('a call', () => {
     expect(state).toEqual({ kind: end, why: expect.stringContaining('the cause') })
   })
 
-  it('ignores a field `operation` that is no text', async () => {
-    const machines = open(await script(describes({}, prints({ operation: { id: 7 } }))))
-
-    expect(await machines.stop(id, signal())).not.toContain('operation')
-  })
-
   it('lets a program behind a link find the files beside it, also after an update', async () => {
     const link = join(await folderWith({}), 'link')
     const machines = open(link)

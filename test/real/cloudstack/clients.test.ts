@@ -16,7 +16,7 @@ const CLIENTS = {
     return { program: 'python3', args: [join(HERE, 'client.py')], options: { env } }
   },
   'the official Go client': async () => {
-    const go = await findGo('1.23', log)
+    const go = await findGo('1.27', log)
     return { program: go, args: ['run', '.'], options: { cwd: join(HERE, 'go') } }
   },
 }

@@ -1,4 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
+import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.js'
+import { beginAndKill, endAfterHandOver, handedOver } from '../../compatibility/upgrade-bed.js'
 import { outOfService, RESIZE, rollUntilOff, stops } from '../../rollout/temporal/scenes.js'
 import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.js'
 import { sayEnd } from '../../support/open-change/ends.js'
@@ -65,4 +67,17 @@ it('CKS-24 starts the only control node of a newer rollout, which the reset of a
   await untilStarted()
   expect(await bed.endOf(again)).toMatchObject({ type: 'LeaseLost' })
   expect(await outOfService(bed)).toEqual(['c-1 cordoned'])
+})
+
+it('CKS-24 the hand-over finishes the only control node, which an older release has left off', async ({ skip }) => {
+  if (!(await isInHistory(LAST_RELEASE))) skip('the git history lacks the last release; run git fetch --unshallow')
+  await bed.stopWorker()
+  const old = await beginAndKill(bed, LAST_RELEASE, bed.withDefaults(CONTROL), (kill) =>
+    bed.cluster.cloud.onRequest({ call: 'setOffering' }, kill),
+  )
+
+  await bed.startWorker()
+
+  expect(await endAfterHandOver(bed, old)).toMatchObject(handedOver('c-1'))
+  expect([await outOfService(bed), bed.cluster.cloud.machine('c-1').offering]).toEqual([[], 'large'])
 })

@@ -180,7 +180,7 @@ describe('a rollout of control nodes with real stacked etcd', () => {
 
     const end = await roll()
 
-    expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['c-3'] } } })
+    expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-3'] } } })
     expect(third?.running).toBe(true)
   }, 120_000)
 
@@ -206,7 +206,7 @@ describe('a rollout of control nodes with real stacked etcd', () => {
       const end = await bed.endOf(handle)
 
       expect(actsWhileWaiting).toEqual([])
-      expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['c-1'] } } })
+      expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-1'] } } })
     } finally {
       await kube.repair()
       await learner.leave()
@@ -249,7 +249,7 @@ describe.each([
     const end = await roll({ pools: { worker: { offering: 'large' } } })
     const acknowledged = await client.stop()
 
-    expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1'] } } })
+    expect(end).toMatchObject({ type: 'Incomplete', result: { done: { names: ['w-1'] } } })
     const lastError = (await bed.record())?.lastError
     for (let n = 1; n <= members; n++) expect(lastError).toContain(`c-${n} (noderoll must not stop ${why}`)
     expect(stops()).toEqual(['stop w-1'])
@@ -262,7 +262,7 @@ describe.each([
     kube.liveOn(bed.cluster)
     await bed.startWorker()
 
-    const end = await roll({ acceptApiDowntime: true, verify: { timeout: '180s', settle: 0 } })
+    const end = await roll({ acceptApiDowntime: true, verify: { timeout: '180s', settle: 0, testPod: false } })
 
     const done = { kind: 'completed', result: { done: { names: ['c-1'] }, state: 'Running' } }
     expect(end, JSON.stringify(end)).toMatchObject(members === 1 ? done : { kind: 'failed', type: 'SettingsRefused' })

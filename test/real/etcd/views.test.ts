@@ -42,7 +42,7 @@ async function startCluster(): Promise<void> {
   await bed.startWorker()
 }
 
-async function start(etcd: RolloutRequest['etcd']) {
+async function start(etcd: RolloutRequest['etcd'], skipNodes: string[] = []) {
   const [first, ...endpoints] = kube.access.urls
   return bed.start({
     ...bed.spec({ pools: { control: { offering: 'large' } }, verify: { timeout: '60s', settle: 0 } }),
@@ -50,6 +50,7 @@ async function start(etcd: RolloutRequest['etcd']) {
     batchTimeout: '300s',
     kubernetes: { kubeconfig: await kube.kubeconfigFile('noderoll', first), endpoints },
     etcd,
+    skipNodes,
   })
 }
 
@@ -106,13 +107,12 @@ describe('a rollout with three real etcd members, one of them cut off from the o
     'CKS-13, CKS-18 reads etcd through %s: changes no node until the member is connected again, then rolls %s',
     async (_, outOfDate, etcd) => {
       await startCluster()
-      for (const machine of bed.cluster.machines)
-        if (machine.type === 'control' && !outOfDate.includes(machine.name)) machine.offering = 'large'
+      const skipNodes = ['c-1', 'c-2', 'c-3'].filter((name) => !outOfDate.includes(name))
       const running = runningAtStops()
       const position = await kube.audit.mark()
 
       network.cutOff(3)
-      const handle = await start(etcd())
+      const handle = await start(etcd(), skipNodes)
       const why = await waitsFor(handle, /would remain \(c-3 is un(healthy|reachable)\)/)
       const written = await nodeWrites(bed, position)
       const acted = bed.acts(false)
@@ -136,11 +136,10 @@ describe('a rollout with three real etcd members, one of them cut off from the o
 
   it('CKS-13 stops no machine while the member lags behind the others, and continues when it has caught up', async () => {
     await startCluster()
-    for (const name of ['c-1', 'c-3']) bed.cluster.cloud.machine(name).offering = 'large'
 
     network.cutOff(3)
     await writeEntries(kube, 1, 1_500)
-    const handle = await start({ provider: 'etcd', apiServerCaFile: caFile })
+    const handle = await start({ provider: 'etcd', apiServerCaFile: caFile }, ['c-1', 'c-3'])
     const why = await waitsFor(handle, /would remain \(c-3 lags/)
     const acted = bed.acts(false)
     network.reconnect()

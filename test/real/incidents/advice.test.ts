@@ -20,7 +20,11 @@ describeRollout('the first advice, with the real kubectl and scheduler', { judge
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['web', 'wiki'] })
     await bed.startWorker()
 
-    const end = await bed.roll({ ...RESIZE, workloads: { timeout: '15s', moveBack: false } })
+    const end = await bed.roll({
+      ...RESIZE,
+      workloads: { timeout: '15s', moveBack: false },
+      acceptDataLoss: { workloads: ['default/wiki'] },
+    })
 
     expect((await scene.followRescue(end)).sort()).toEqual(['cordon', 'delete', 'patch', 'uncordon'])
     for (const app of ['web', 'wiki']) await scene.untilServing(app, 1)

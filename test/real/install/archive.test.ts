@@ -169,14 +169,13 @@ describeRollout('the archive, without node and temporal on the PATH', {}, (bed) 
   })
 })
 
-it.each(['proxmox', 'examples/proxmox/driver.mjs'])('lets the driver %s trust the CAs of the system', async (name) => {
+it('lets a driver trust the CAs of the system', async () => {
   const pve = new FakeProxmox()
   onTestFinished(() => pve.stop())
   await pve.start()
   const { NODEROLL_PROGRAM_PVE_TOKEN = '', NODEROLL_PROGRAM_PVE_CA: SSL_CERT_FILE = '' } = pve.env
   const commands = await archive.computer({ NODEROLL_PROGRAM_PVE_TOKEN, SSL_CERT_FILE })
-  const driver = name === 'proxmox' ? name : join(archive.root, name)
-  const args = ['rehearse', driver, '--target', pve.url, '--id', '101', '--offering', '4cpu-4gib']
+  const args = ['rehearse', 'proxmox', '--target', pve.url, '--id', '101', '--offering', '4cpu-4gib']
 
   expect((await commands.runProgram('noderoll', args)).stdout).toContain('The rehearsal stops spare')
   expect((await commands.startProgram('noderoll', args, { NODE_USE_SYSTEM_CA: '0' }).ended).stdout).toContain(

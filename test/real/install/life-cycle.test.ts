@@ -1,4 +1,4 @@
-import { beforeAll, expect, it } from 'vitest'
+import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.js'
 import { ArgoCd } from '../../support/chart/argo-cd.js'
 import { ensureHelms, Installation, STORED } from '../../support/chart/installation.js'
@@ -10,6 +10,7 @@ import { waitUntil } from '../../support/wait.js'
 beforeAll(ensureHelms, 1_200_000)
 
 describeRollout('an installation of the chart', {}, (bed) => {
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each([
     [3, 3],
     [3, 4],
@@ -18,6 +19,7 @@ describeRollout('an installation of the chart', {}, (bed) => {
     expectRecordsToSurvive(bed, 'current', first, then),
   )
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.for([
     [3, 3],
     [3, 4],
@@ -28,6 +30,22 @@ describeRollout('an installation of the chart', {}, (bed) => {
       await expectRecordsToSurvive(bed, LAST_RELEASE, first, then)
     },
   )
+
+  it.each([3, 4] as const)('by Helm %i may run the test pod, although kubectl has applied its role', async (helm) => {
+    const installation = await Installation.open(bed)
+    const file = `${await installation.folderOf('current')}/test-pod.yaml`
+    await installation.kubectl('apply', '-f', file)
+    onTestFinished(async () => {
+      await installation.kubectl('delete', '-n', 'noderoll-test', 'rolebinding/noderoll-test-pod')
+    })
+
+    await installation.with('current', helm, 'install')
+
+    const account = `--as=system:serviceaccount:${installation.namespace}:noderoll`
+    expect(await installation.kubectl('auth', 'can-i', 'create', 'pods', '-n', 'noderoll-test', account)).toBe('yes')
+    await installation.helm(helm, 'uninstall')
+    expect(await installation.kubectl('get', '-f', file, '-o', 'name')).toMatch(/namespace.*\n.*role.*\n.*rolebinding/)
+  })
 
   it('keeps its records through helm upgrade --force, and a new installation finds them', async () => {
     const installation = await Installation.open(bed)

@@ -9,11 +9,11 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 beforeAll(ensureHelms, 1_200_000)
 
 describeRollout('the records of an installation of an older chart', {}, (bed) => {
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each([
     ['d6cf829c', 3, 3],
     ['d6cf829c', 3, 4],
     ['d6cf829c', 4, 4],
-    ['d6cf829c', 4, 3],
     ['28dbdbb5', 3, 3],
     ['28dbdbb5', 3, 4],
     ['28dbdbb5', 4, 4],

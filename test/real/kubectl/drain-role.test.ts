@@ -58,6 +58,19 @@ describeRollout('the account of deploy/drain.yaml', {}, (bed) => {
     return all.filter(({ resource, code }) => code === 403 || !['', 'selfsubjectaccessreviews'].includes(resource))
   }
 
+  it('is the login of a check and a drain with --as', async () => {
+    await startTwoPools(bed)
+    await logIn()
+    const shell = await drainShell(bed)
+
+    const nobody = await shell.run(`--as nobody --as-group guests drain w-1 ${AT_ONCE}`)
+    const check = await shell.run('check --as nobody')
+    const account = await shell.run(`drain w-2 --as ${ACCOUNT} ${AT_ONCE}`)
+
+    expect([nobody.code, check.code, account.code, await cordonedNodes(bed)], account.text).toEqual([3, 3, 0, ['w-2']])
+    expect(account.text).toMatch(/kubectl (?=.*--as system:serviceaccount).*uncordon/)
+  })
+
   it('moves a pool to an all-clear, uses each of its rights, and is denied nothing', async () => {
     const { api } = bed.kube
     await startTwoPools(bed)
@@ -89,7 +102,8 @@ describeRollout('the account of deploy/drain.yaml', {}, (bed) => {
     expect(sent.filter((one) => one.code === 403).map(({ uri }) => uri)).toEqual([])
     // The audit log shows the creation of the Lease as `update`, but the API server also demands `create`. Only a pod
     // that cannot start makes noderoll list events; test/providers/kubernetes/rbac.test.ts shows that request.
-    const used = [...new Set([...sent.map(rightOf), 'create leases', 'list events'])].sort()
+    // These pools run no Job.
+    const used = [...new Set([...sent.map(rightOf), 'create leases', 'list events', 'get jobs'])].sort()
     expect(used).toEqual(await granted('drain.yaml', 'test-pod.yaml'))
   })
 
@@ -101,10 +115,11 @@ describeRollout('the account of deploy/drain.yaml', {}, (bed) => {
     await untilItMay('no', 'create', 'events')
 
     const drained = await shell.run(`drain w-1 ${AT_ONCE}`)
-    const moved = await shell.run(`drain -l pool=old --to pool=new --soak 0 ${AT_ONCE}`)
+    await shell.commands.file('untested.json', { verify: { testPod: false } })
+    const moved = await shell.run(`drain -l pool=old --to pool=new --soak 0 -f untested.json ${AT_ONCE}`)
 
     expect([drained.code, moved.code, await cordonedNodes(bed)]).toEqual([0, 8, ['w-1', 'w-2']])
-    expect(moved.text).toMatch(/Keep the old nodes for now:.*may not list cronjobs.*deploy\/test-pod\.yaml/)
+    expect(moved.text).toMatch(/Keep the old nodes for now:.*may not list cronjobs/)
     expect(moved.text).not.toContain('You can delete')
   })
 

@@ -58,7 +58,7 @@ interface Difference {
   readonly ours: Ours
 }
 
-/** Intended differences from `kubectl drain` (see docs/drain.md). If several apply to a pod, the first counts. */
+/** Intended differences from `kubectl drain` (see docs/applications.md). If several apply to a pod, the first counts. */
 const ON_PURPOSE: readonly Difference[] = [
   {
     because: 'the kubelet manages this static pod, but kubectl checks the owner in its metadata first',
@@ -193,7 +193,7 @@ describe('kubectl drain and noderoll on the same pods', () => {
     for (const name of NODES) await addNode(admin, name)
     for (const namespace of NAMESPACES) await addNamespace(admin, namespace)
     await addDaemonSet(admin, DAEMON_SET.namespace, DAEMON_SET.name)
-    const cases = podCases(SEED, NODES.length * PODS_PER_NODE)
+    const cases = await podCases(SEED, NODES.length * PODS_PER_NODE)
     const pods = await Promise.all(
       cases.map((one, index) => addCase(admin, NODES[index % NODES.length] ?? '', one, `${index}`)),
     )

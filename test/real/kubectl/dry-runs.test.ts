@@ -117,9 +117,13 @@ describeRollout('dry runs on a real API server', {}, (bed) => {
     await bed.startWorker()
     const spec = bed.spec({ reboot: true, pools: { worker: {} } })
     const inPlan = async () =>
-      ((await planOf(bed, spec)).findings ?? []).flatMap(({ code, subject, fails = 'warns' }) =>
-        /podNotRecreated|admissionUnchecked/.test(code) ? `${subject} ${fails}` : [],
-      )
+      ((await planOf(bed, spec)).findings ?? [])
+        .flatMap(({ code, subject, level }) =>
+          /podNotRecreated|admissionUnchecked/.test(code)
+            ? `${subject} ${level === 'refusal' ? 'refused' : 'warns'}`
+            : [],
+        )
+        .sort()
     const asWorker = await checkCluster({ kubeconfig: await bed.kube.kubeconfigFile('noderoll'), dryRun: 'server' })
     expect(checkText(asWorker, false, [])).toContain('Dry runs: 0 of 7 new pods and 7 evictions. The others lacked')
     expect(await inPlan()).toEqual(['cluster warns'])
@@ -137,10 +141,10 @@ describeRollout('dry runs on a real API server', {}, (bed) => {
     await expect
       .poll(inPlan, { timeout: 20_000 })
       .toEqual([
-        'Deployment default/classy placement',
+        'Deployment default/classy refused',
         'Deployment default/denied warns',
-        'Deployment default/meshed placement',
-        'Deployment default/unsafe placement',
+        'Deployment default/meshed refused',
+        'Deployment default/unsafe refused',
       ])
     const uids = (pods: typeof before) => pods.map(({ metadata }) => [metadata.uid, metadata.deletionTimestamp])
     expect(uids(await api.list(PODS))).toEqual(uids(before))

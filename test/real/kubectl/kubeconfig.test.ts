@@ -73,6 +73,7 @@ async function expectSameRequest(...contents: (string | Buffer | null)[]): Promi
   expect(JSON.parse(text)).toEqual(JSON.parse(stdout))
 }
 
+// biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
 it.each<[string, ...(string | Buffer | null)[]]>([
   ['two files with the same names', config({ token: 'first' }), config({ token: 'second', as: 'other' })],
   ['a missing and an empty file', null, '', config()],
@@ -112,6 +113,7 @@ it.each<[string, ...(string | Buffer | null)[]]>([
   ['a token and a plugin', config({ token: 't', exec: { ...exec, command: './missing' } })],
 ])('sends the same request as kubectl for %s', (_, ...contents) => expectSameRequest(...contents))
 
+// biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
 it.each([
   ['HTTPS_PROXY', 'http://'],
   ['HTTPS_PROXY', ''],

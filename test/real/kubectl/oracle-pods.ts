@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { KubeApi } from '../../../simulation/kube-api.js'
 import { addNode, NODES } from '../../support/kubernetes/bed.js'
 import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
@@ -65,8 +65,8 @@ const POD_CASE: fc.Arbitrary<PodCase> = fc.record({
   deleted: often<PodCase['deleted']>('no', 'grace', 'overdue'),
 })
 
-export function podCases(seed: number, count: number): PodCase[] {
-  return fc.sample(POD_CASE, { seed, numRuns: count })
+export async function podCases(seed: number, count: number): Promise<PodCase[]> {
+  return await fc.sample(POD_CASE, { seed, numRuns: count })
 }
 
 export async function addNamespace(api: KubeApi, name: string): Promise<void> {

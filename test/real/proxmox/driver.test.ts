@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vite
 import { ProgramMachines } from '../../../src/providers/program/machines.js'
 import { ended, signal, theMachine } from '../../providers/machines-contract.js'
 import { aChange } from '../../support/builders.js'
-import { FakeProxmox, PROXMOX_DRIVER } from '../../support/proxmox/fake-proxmox.js'
+import { FakeProxmox } from '../../support/proxmox/fake-proxmox.js'
 
 const ID = '101@7b1c0f52-3a9e-4d61-8c27-5e0a4b9d1f36'
 const STOPPED = "vm.status = vm.qmpstatus = 'stopped'"
@@ -20,16 +20,6 @@ beforeAll(async () => {
 })
 afterEach(() => pve.vmAfter('reset()'))
 afterAll(() => pve.stop())
-
-it('gives the same machines as the driver at its older path, which still resizes them', async () => {
-  await pve.vmAfter(STOPPED)
-  const older = new ProgramMachines({ program: PROXMOX_DRIVER, targets: [pve.url] }, pve.env)
-
-  await older.setOffering(ID, '4cpu-4gib', signal())
-
-  expect(await pve.vmAfter()).toMatchObject({ cores: '4', memory: '4096' })
-  expect(await machines.list(signal())).toEqual(await older.list(signal()))
-})
 
 it('grows only the first disk of the boot order', async () => {
   const before = await pve.vmAfter(STOPPED)

@@ -1,11 +1,9 @@
 import { chmod, readFile } from 'node:fs/promises'
-import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { FakeProxmox, PROXMOX_DRIVER } from '../../support/proxmox/fake-proxmox.js'
 import { grantAsManual } from '../../support/proxmox/rights-of-manual.js'
 import { CommandBed, type CommandProcess } from '../../support/rollout/command.js'
 
-const SCRIPT = fileURLToPath(new URL('../../../examples/rehearse-driver.mjs', import.meta.url))
 const AS_BEFORE = { status: 'running', cores: '2', memory: '2048' }
 
 const pve = new FakeProxmox()
@@ -13,14 +11,24 @@ beforeAll(() => pve.start())
 afterEach(() => pve.vmAfter('reset()'))
 afterAll(() => pve.stop())
 
-/** Rehearses a copy of the released driver, with `right` replaced by `wrong`. */
+/** Rehearses a copy of the sample driver, with `right` replaced by `wrong`. */
 async function rehearse(args: string[], right = '', wrong = ''): Promise<CommandProcess> {
-  const commands = await CommandBed.open(pve.env, SCRIPT)
+  const commands = await CommandBed.open(pve.env)
   onTestFinished(() => commands.close())
   const source = await readFile(PROXMOX_DRIVER, 'utf8')
   expect(source).toContain(right)
   await chmod(await commands.file('driver.mjs', source.replace(right, wrong)), 0o700)
-  return commands.start(['./driver.mjs', '--target', pve.url, '--id', '101', '--offering', '4cpu-4096mib', ...args])
+  return commands.start([
+    'rehearse',
+    './driver.mjs',
+    '--target',
+    pve.url,
+    '--id',
+    '101',
+    '--offering',
+    '4cpu-4096mib',
+    ...args,
+  ])
 }
 
 it('passes a correct driver after the user has typed the name, and restores the size', async () => {
@@ -100,15 +108,4 @@ it('restores the VM after Ctrl-C', async () => {
 
   expect(await command.ended).toMatchObject({ code: 1 })
   expect(await pve.vmAfter()).toMatchObject(AS_BEFORE)
-})
-
-it("runs the user's executable if a newer built-in driver has its name", async () => {
-  const commands = await CommandBed.open(pve.env)
-  onTestFinished(() => commands.close())
-  await chmod(await commands.file('vsphere', `#!/bin/sh\nexec '${PROXMOX_DRIVER}' "$@"\n`), 0o700)
-
-  const command = commands.start(['rehearse', 'vsphere', '--target', pve.url, '--id', '101', '--offering', '4cpu-4gib'])
-  command.write('')
-
-  expect((await command.ended).stdout).toContain('The rehearsal stops spare')
 })

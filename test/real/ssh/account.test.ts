@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
 import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
 import { planText } from '../../../src/cli/output/plan-text.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
@@ -69,7 +70,7 @@ describeRollout('the account of hosts', {}, (bed) => {
     const [unknown, skipped] = [await planOf(bed, spec), await planOf(bed, { ...spec, skipNodes: ['w-2'] })]
 
     expect([unknown, skipped].map((one) => exitCodeOfPlan(one, { strict: true }))).toEqual([7, 0])
-    expect(unknown.warnings.join()).toContain('to the group nodes, together with workers')
+    expect(warningsOf(unknown).join()).toContain('to the group nodes, together with workers')
     expect(skipped.account).toMatchObject({ outOfDate: 1, notChecked: 1 })
   })
 

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
 import { batchSizes } from '../../../src/core/strategies/services/serial.js'
@@ -9,7 +9,7 @@ import { readHosts } from '../../../src/providers/ssh/inventory.js'
 import { sshOptions } from '../../../src/providers/ssh/options.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
 
-const ANSIBLE = '2.19.14'
+const ANSIBLE = '2.22.1'
 const INVENTORIES = join(import.meta.dirname, '../../fixtures/inventories')
 const environment = () => pythonPackage('ansible-core', ANSIBLE, (line) => console.log(line))
 
@@ -31,9 +31,9 @@ it('KTRW-02 makes the same batches as Ansible', { timeout: 120_000 }, async () =
     fc.integer({ min: 1, max: 60 }),
     fc.integer({ min: 1, max: 100 }).map((percent) => `${percent}%`),
   )
-  const cases = fc.sample(
+  const cases = await fc.sample(
     fc.tuple(fc.integer({ min: 1, max: 120 }), fc.array(entry, { minLength: 1, maxLength: 4 })),
-    500,
+    { numRuns: 500 },
   )
 
   const printed = await run('python3', ['-W', 'ignore', '-c', BATCHES, JSON.stringify(cases)], {

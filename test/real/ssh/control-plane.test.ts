@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { WritingClient } from '../../support/kubernetes/real-etcd.js'
 import { leftOpenBy } from '../../support/open-change/ends.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { addService } from '../../support/ssh/add-service.js'
@@ -51,7 +52,7 @@ describe('a rollout of a whole cluster over SSH', () => {
       args: [await spec(release)],
     })
 
-    expect(plan).toMatchObject({
+    expect(withSentences(plan)).toMatchObject({
       notes: expect.arrayContaining([expect.stringMatching(/pool etcd: noderoll updates 1 of 3 hosts at a time/)]),
       refusals: expect.arrayContaining([
         expect.stringMatching(/etcd 3\.\d+ → 3\.9 skips a minor version/),

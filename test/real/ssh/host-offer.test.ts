@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { leftOpenBy } from '../../support/open-change/ends.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
@@ -64,7 +65,7 @@ describeRollout('the services and mounts of a host', { keepsWorker: true }, (bed
     const { release: _, ...machines } = ssh.spec().machines
     const verify = { settle: 0, mayLose: ['exporter.service'] }
     const warned = async (more: Partial<RolloutRequest>): Promise<string[]> =>
-      (await planOf(bed, bed.spec({ machines, ...more }))).warnings.filter((text) => text.includes('reboot'))
+      warningsOf(await planOf(bed, bed.spec({ machines, ...more }))).filter((text) => text.includes('reboot'))
     const task = await OwnTask.create(ssh)
 
     expect(await warned({ reboot: true })).toEqual([

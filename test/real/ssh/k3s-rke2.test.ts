@@ -7,6 +7,7 @@ import { deadline } from '../../support/deadline.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
+import { allowTestPod } from '../../support/rollout/test-pod-role.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
 import { LowestCount } from '../../support/ssh/hosted-control-plane.js'
 import { type Distribution, startServers } from '../../support/ssh/rancher-layout.js'
@@ -33,6 +34,7 @@ describeRollout('servers in the layouts of k3s and RKE2, with the spec from init
     }
     await bed.cluster.kubelets.runOn(servers)
     Object.assign(process.env, hosts.environment)
+    await allowTestPod(bed)
     await bed.startWorker()
     const survey = await surveyCluster({ kubeconfig: bed.target().kubernetes.kubeconfig, ssh: true })
     expect(survey.warnings).toEqual([])

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { Living } from '../../rollout/living/living.js'
 import { leftOpenBy } from '../../support/open-change/ends.js'
 import { follow, remedyOf } from '../../support/open-change/remedies.js'
-import { addBarePod, PODS } from '../../support/rollout/batch-pods.js'
+import { addLateBarePod, PODS } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
@@ -34,7 +34,7 @@ describeRollout('a task after an unfinished one', { judgesItself: true }, (bed) 
       await handle.executeUpdate('approve', { args: [{ stage, by: 'ops' }] })
       return [atApproval, await ops.end(handle)]
     }
-    await addBarePod(ops.api, 'debug', 'w-2')
+    addLateBarePod(bed, 'debug', 'w-2')
     expect(await patchTo(2)).toEqual([['openssl=2', 'openssl=1'], 'DrainRefused'])
     await ops.api.ok('DELETE', `${PODS}/debug`, { gracePeriodSeconds: 0 })
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { waitsOf } from '../../support/rollout/batch-history.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
@@ -52,7 +53,7 @@ describe('a cluster over SSH with one control node, and a spec without the secti
       nodeCount: 0,
       skipped: [{ name: 'c-1', why: expect.stringContaining('set acceptApiDowntime: true') }],
     })
-    expect((await planOf(spec)).warnings).toContainEqual(expect.stringContaining('API is down while c-1 restarts'))
+    expect(warningsOf(await planOf(spec))).toContainEqual(expect.stringContaining('API is down while c-1 restarts'))
     const apiServers = new LowestCount([host.address], 6443)
     const end = await bed.endOf(await bed.start(spec))
 

@@ -367,7 +367,8 @@ describeRollout('noderoll run with the SSH configuration of its user', {}, (bed)
     onTestFinished(() => commands.close())
     const { boots } = host
 
-    await commands.run(['init', '--ssh'])
+    const init = await commands.run(['init', '--ssh', '--file', '-'])
+    await commands.file('rollout.yaml', `${init.stdout}\nverify: { testPod: false }\n`)
     const { code, stderr } = await commands.run(['run', '--file', 'rollout.yaml', '--reboot', '--yes'])
 
     expect(code, stderr).toBe(0)

@@ -124,9 +124,9 @@ describeRollout('the recipe "Patch every month"', {}, (bed) => {
 
     await asAdministrator(`cd ${byHand}; ${workspace}/node_modules/.bin/noderoll init --ssh`)
 
-    const { drain } = await specIn(byHand)
-    expect(drain).toMatchObject({ startFirst: 'auto' })
-    expect((await specIn(workspace)).drain).toEqual(drain)
+    const { drain, slowStart } = await specIn(byHand)
+    const own = await specIn(workspace)
+    expect([own.drain, own.slowStart]).toEqual([drain, slowStart])
   })
 
   it('patches with the line for cron', async () => {
@@ -160,7 +160,8 @@ describeRollout('the recipe "Patch every month"', {}, (bed) => {
 
     const failed = await startJob(workflow).ended
     expect(failed.code, failed.log).toBe(1)
-    expect(failed.log).toContain('No space left on device')
+    expect(failed.log).toContain('ended with exit code 100')
+    expect(failed.log).not.toContain('No space left on device')
     expect(Object.keys(failed.artifacts)).toEqual(['report.html', 'report.md'])
     expect(await cordoned()).toEqual(['w-1'])
     expect(await follow(blockWith('noderoll status --local'))).toContain('/var/lib/noderoll/tasks/patch/')

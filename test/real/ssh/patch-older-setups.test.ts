@@ -4,6 +4,7 @@ import { run } from '../../../scripts/cache.mjs'
 import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
 import { NoderollClient } from '../../../src/client/noderoll-client.js'
 import { grantNoderoll } from '../../support/kubernetes/bed.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
@@ -28,12 +29,12 @@ describeRollout('the recipe patch in a cluster with older setups', {}, (bed) => 
     const noderoll = new NoderollClient(bed)
 
     const plan = await noderoll.planRollout(spec)
-    expect(plan.warnings).toContainEqual(expect.stringContaining('kured runs on w-2,'))
-    expect(plan.warnings).toContainEqual(expect.stringContaining('w-2: unattended-upgrades installs'))
+    expect(warningsOf(plan)).toContainEqual(expect.stringContaining('kured runs on w-2,'))
+    expect(warningsOf(plan)).toContainEqual(expect.stringContaining('w-2: unattended-upgrades installs'))
     expect(exitCodeOfPlan(plan, { strict: true })).toBe(0)
-    expect((await noderoll.planRollout({ ...spec, nodes: ['w-1'] })).warnings.join()).not.toMatch(/kured|unattended/)
+    expect(warningsOf(await noderoll.planRollout({ ...spec, nodes: ['w-1'] })).join()).not.toMatch(/kured|unattended/)
 
-    const [advice = 'false'] = /kubectl patch .*/.exec(plan.warnings.join('\n')) ?? []
+    const [advice = 'false'] = /kubectl patch .*/.exec(warningsOf(plan).join('\n')) ?? []
     const env = {
       PATH: dirname(bed.kube.kubectl),
       HOME: await folderWith({}),
@@ -41,7 +42,7 @@ describeRollout('the recipe patch in a cluster with older setups', {}, (bed) => 
     }
     await run('/bin/sh', ['-c', advice], { env })
     await waitUntil(async () => (await podsOf(bed.kube.api, 'kured')).length === 0, { for: 'the end of kured' })
-    expect((await noderoll.planRollout(spec)).warnings.join()).not.toContain('kured')
+    expect(warningsOf(await noderoll.planRollout(spec)).join()).not.toContain('kured')
   })
 
   it('stores its time also in a month without updates, and only warns if an older role forbids that', async () => {

@@ -8,6 +8,7 @@ import { SudoPassword } from '../../../src/providers/ssh/sudo/password.js'
 import { deadline } from '../../support/deadline.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { allowTestPod } from '../../support/rollout/test-pod-role.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
 import { startHosts } from '../../support/ssh/start-hosts.js'
 import { usersSetup } from '../../support/ssh/users-setup.js'
@@ -137,6 +138,7 @@ describeRollout('the commands, if sudo needs a password', {}, (bed) => {
       return `${code} ${stdout} ${stderr}`.replace(/\s+/g, ' ')
     }
     await commands.run(['init', '--ssh'])
+    await allowTestPod(bed)
 
     expect(await plan('--local')).toMatch(/^3 .*add --ask-become-pass/)
     expect(await plan('-K')).toMatch(/^2 .*add --local/)
@@ -169,7 +171,8 @@ describeRollout('the commands, if sudo needs a password', {}, (bed) => {
     let histories = ''
     for await (const { history } of tolerantClient(bed.client).workflow.list().intoHistories())
       histories += textIn(history)
-    expect(histories).toContain('no file')
+    expect(histories).toContain('awaitTask')
+    expect(histories).toContain(task)
     expect(histories).not.toContain(SECRET)
   })
 })

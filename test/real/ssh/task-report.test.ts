@@ -36,14 +36,14 @@ describeRollout('the morning after a task', {}, (bed) => {
     const morning = await commandsFor({}, ssh.hosts.environment)
     await morning.file('prod.yaml', written)
 
-    const failed = await night.run(['run', '--task', 'patch', '--yes', ...REPORTS])
+    const failed = await night.run(['run', '--task', 'patch', '--yes', '--task-log', ...REPORTS])
     const status = await morning.run(['status', 'prod.yaml'])
     const markdown = await readFile(join(night.folder, 'report.md'), 'utf8')
 
     expect(failed.code).toBe(1)
     expect(failed.stderr).toContain('| No space left: https://mirror.example/')
     for (const text of [failed.stdout + failed.stderr, markdown])
-      expect(text).toContain(` noderoll run --task patch ${REPORTS.join(' ')}\n`)
+      expect(text).toContain(` noderoll run --task patch ${REPORTS.join(' ')} --task-log\n`)
     for (const text of [failed.stdout + failed.stderr, status.stdout, markdown])
       expect(count(text, 'exit code 100')).toBe(1)
     const stored = (await allFilesOf(night)) + JSON.stringify([await bed.record(), await bed.nodes()])
@@ -54,7 +54,7 @@ describeRollout('the morning after a task', {}, (bed) => {
 
     await second.run('rm /etc/full')
     const [, advice = ''] = / {2}noderoll (run .*)$/m.exec(status.stdout) ?? []
-    expect(advice).toBe(`run --file prod.yaml --task patch ${REPORTS.join(' ')}`)
+    expect(advice).toBe(`run --file prod.yaml --task patch ${REPORTS.join(' ')} --task-log`)
     expect(await morning.run([...advice.split(' '), '--yes'])).toMatchObject({ code: 0 })
 
     const report = await reportIn(morning)
@@ -109,18 +109,18 @@ describeRollout('the morning after a task', {}, (bed) => {
     expect(stderr).toContain(`noderoll run --task ${task.path} --no-task-log --local`)
   })
 
-  it('shows the log of a failed check, prepare and last check, unless it is told not to', async () => {
+  it('shows the log of a failed check, prepare and last check, but without a terminal only on request', async () => {
     await ssh.start({ nodes: ['w-1', 'w-2'] })
     const fail = (what: string): string => `seq 20000; echo "${what} is broken" >&2; exit 3`
     const task = await OwnTask.create(ssh, { check: fail('check') })
     const commands = await commandsFor(task.spec(), ssh.hosts.environment)
 
-    const silent = await commands.run(['run', '--yes', '--no-task-log'])
-    const check = await commands.run(['run', '--yes'])
+    const silent = await commands.run(['run', '--yes'])
+    const check = await commands.run(['run', '--yes', '--task-log'])
     await task.write({ check: 'echo "outdated: old"', prepare: fail('prepare') })
-    const prepare = await commands.run(['run', '--yes'])
+    const prepare = await commands.run(['run', '--yes', '--task-log'])
     await task.write({ check: `[ ! -e /etc/wanted ] || { ${fail('verify')}; }; echo "outdated: old"`, prepare: ':' })
-    const verify = await commands.run(['run', '--yes', ...REPORTS])
+    const verify = await commands.run(['run', '--yes', '--task-log', ...REPORTS])
 
     expect([silent, check, prepare, verify].map(({ code }) => code)).toEqual([3, 3, 3, 1])
     expect(silent.stdout + silent.stderr).not.toContain('is broken')

@@ -8,7 +8,9 @@ import {
   beginAndKill,
   describeUpgrade,
   doneWith,
+  endAfterHandOver,
   expectReleased,
+  handedOver,
   killWorker,
   startWorkerOf,
 } from '../../compatibility/upgrade-bed.js'
@@ -37,7 +39,8 @@ for (const release of testedReleases('19967ced')) {
       await bed.startWorker()
       await barrier.open(first)
 
-      expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
+      expect(await endAfterHandOver(bed, handle)).toMatchObject(handedOver('w-1'))
+      expect(await bed.endOf(await bed.start(spec))).toMatchObject(doneWith(1))
       for (const host of [first, second])
         expect([await host.run(`cat ${SCRIPT_LOG}`), host.boots]).toEqual(['glibc=2', 2])
       await expectReleased(bed)

@@ -1,6 +1,14 @@
 import { expect, it } from 'vitest'
 import { LAST_RELEASE } from '../../compatibility/releases.js'
-import { beginAndKill, describeUpgrade, doneWith, expectReleased, PATIENT } from '../../compatibility/upgrade-bed.js'
+import {
+  beginAndKill,
+  describeUpgrade,
+  doneWith,
+  endAfterHandOver,
+  expectReleased,
+  handedOver,
+  PATIENT,
+} from '../../compatibility/upgrade-bed.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -22,8 +30,8 @@ for (const release of ['28dbdbb5', LAST_RELEASE] as const)
 
       await bed.startWorker()
 
-      expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
-      expect(await ssh.roll(PATIENT)).toMatchObject(doneWith(0))
+      expect(await endAfterHandOver(bed, handle)).toMatchObject(handedOver('w-1'))
+      expect(await ssh.roll(PATIENT)).toMatchObject(doneWith(1))
       expect(await ssh.starts('kubelet')).toEqual([1, 1])
       await expectReleased(bed)
     })

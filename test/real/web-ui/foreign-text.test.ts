@@ -34,7 +34,7 @@ describe("text of nodes, pods and providers in Temporal's Web UI", () => {
 
   function progressWith(text: string): string {
     const progress: Progress = {
-      ...{ cluster: 'prod', phase: 'rolling', paused: false, cancelRequested: 'no', batch: null },
+      ...{ cluster: 'prod', phase: 'rolling', paused: false, cancelRequested: 'no', toGo: 0, batch: null },
       ...{ startedAt: '2026-01-02T03:00:00Z', expectedEnd: null, done: { count: 0, names: [] }, pools: [] },
       nodes: [{ node: 'w-1', pool: 'worker', step: 'drain', since: '2026-01-02T03:00:00Z', waitsFor: [text] }],
       skipped: [{ name: 'w-2', pool: 'worker', why: text }],

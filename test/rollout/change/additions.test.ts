@@ -12,7 +12,7 @@ import {
   patchNode,
   untilEvent,
 } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, runWorkload } from '../../support/rollout/batch-pods.js'
+import { addLateBarePod, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { marksOf, type Node } from '../../support/rollout/rollout-bed.js'
 
@@ -78,7 +78,7 @@ describeRollout('labels, annotations and events on a node that is being rolled',
   it('K1 noderoll removes its labels and annotations and restores the earlier values if the drain is refused', async () => {
     await bed.startCluster({ workers: 2 })
     await patchNode(bed, 'w-1', { metadata: { annotations: { [DISRUPT]: 'false' } } })
-    await addBarePod(bed.kube.api, 'debug', 'w-1')
+    addLateBarePod(bed, 'debug', 'w-1')
     const before = await found(bed)
     await bed.startWorker()
 

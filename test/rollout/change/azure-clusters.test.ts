@@ -8,6 +8,7 @@ import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { addVm } from '../../support/azure/stand-in.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { waitUntil } from '../../support/wait.js'
@@ -33,7 +34,7 @@ describeRollout('Azure clusters as their users have built them', { keepsWorker: 
     const stopped = expect.stringMatching(/stopped machines.*old-database.*machines.tag/)
     const running = expect.stringMatching(/bastion.*machines.tag/)
 
-    const { refusals, warnings, notes } = await plan(bed.spec({ machines, ...LARGER }))
+    const { refusals, warnings, notes } = withSentences(await plan(bed.spec({ machines, ...LARGER })))
     const end = await bed.roll({ machines, ...LARGER })
 
     expect(refusals).toEqual([])
@@ -99,17 +100,17 @@ describeRollout('Azure clusters as their users have built them', { keepsWorker: 
   })
 
   it.each([
-    ['powers a VM off for a reboot', false, 'powerOff w-1'],
-    ['deallocates a VM for a reboot if the role allows nothing else', true, 'deallocate w-1'],
-  ])('%s', async (_, isOldRole, stop) => {
+    ['powers a VM off for a reboot', false, 'done', ['powerOff w-1', 'start w-1']],
+    ['keeps the temporary disk if the role allows only a deallocation', true, 'failed', []],
+  ])('%s', async (_, isOldRole, outcome, acts) => {
     await azure.startCluster({ workers: 1 })
     const error = { code: 'AuthorizationFailed', message: 'The client does not have authorization to perform action' }
     if (isOldRole)
       azure.arm.faults.add({ call: 'powerOff', count: null, effect: { kind: 'answer', status: 403, error } })
     await bed.startWorker()
 
-    expect(await azure.roll({ pools: { worker: {} }, reboot: true })).toMatchObject({ result: { outcome: 'done' } })
-    expect(azure.acts()).toEqual([stop, 'start w-1'])
+    expect(await azure.roll({ pools: { worker: {} }, reboot: true })).toMatchObject({ result: { outcome } })
+    expect(azure.acts()).toEqual(acts)
   })
 
   it('VMSS-07 refuses spares that an autoscale setting would delete, and names a forbidden check', async () => {
@@ -117,7 +118,7 @@ describeRollout('Azure clusters as their users have built them', { keepsWorker: 
     useNewImage(sets)
     const verdict = async (enabled: boolean) => {
       sets.arm.scaleSets.get('workers').autoscaleSetting = { enabled, maxima: [1] }
-      const { refusals, warnings } = await plan(sets.spec({ pools: { worker: {} } }))
+      const { refusals, warnings } = withSentences(await plan(sets.spec({ pools: { worker: {} } })))
       return { refusals, warnings }
     }
 

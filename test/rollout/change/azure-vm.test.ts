@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
 import { GROUP } from '../../support/azure/stand-in.js'
+import { notesOf } from '../../support/plan-sentences.js'
 import { eventsOn, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { storedSettings } from '../../support/rollout/story-world.js'
@@ -207,7 +208,8 @@ describeRollout('a rollout on Azure VMs', { keepsWorker: true }, (bed) => {
 
     expect(refused).toMatchObject({ kind: 'failed', type: 'SettingsRefused' })
     expect(stored).toMatchObject({ kind: 'completed', result: { outcome: 'stored' } })
-    expect(skipped).toMatchObject({ kind: 'completed', result: { done: { count: 0 }, state: 'Running' } })
+    const outcome = 'ephemeral' in vm ? 'incomplete' : 'done'
+    expect(skipped).toMatchObject({ result: { outcome, done: { count: 0 }, state: 'Running' } })
     expect(azure.acts(false)).toEqual([])
   })
 
@@ -216,21 +218,18 @@ describeRollout('a rollout on Azure VMs', { keepsWorker: true }, (bed) => {
     await bed.startWorker()
 
     const one = await azure.roll({ pools: { worker: { offering: D4 } } })
-    const plan = await bed.endOf(
-      await bed.startType('planRollout', azure.spec({ pools: { worker: { offering: D4 } } })),
-    )
+    const plan = await (
+      await bed.startType('planRollout', azure.spec({ pools: { worker: { offering: D4 } } }))
+    ).result()
 
     expect(one).toMatchObject({
       kind: 'failed',
       type: 'SettingsRefused',
       message: expect.stringMatching(/quota cores in southcentralus: 4 of 6 cores are in use and 4 more are needed/),
     })
-    expect(plan).toMatchObject({
-      kind: 'completed',
-      result: {
-        notes: expect.arrayContaining([expect.stringContaining('temp disk'), expect.stringContaining('public IP')]),
-      },
-    })
+    expect(notesOf(plan)).toEqual(
+      expect.arrayContaining([expect.stringContaining('temp disk'), expect.stringContaining('public IP')]),
+    )
     expect(azure.acts(false)).toEqual([])
   })
 

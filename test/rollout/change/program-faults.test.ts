@@ -4,6 +4,7 @@ import { parse } from 'yaml'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { installDriver } from '../../support/rollout/own-driver.js'
@@ -81,7 +82,7 @@ describeRollout('a rollout through a program', {}, (bed) => {
     const plan = async (more: Partial<RolloutRequest>): Promise<PlanReport> =>
       (await bed.startType('planRollout', specOf(program, { nodes: undefined, ...more }))).result()
 
-    expect(await plan({})).toMatchObject({
+    expect(withSentences(await plan({}))).toMatchObject({
       refusals: [],
       warnings: [expect.stringMatching(/^Cluster API manages w-1 /)],
     })

@@ -4,6 +4,7 @@ import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { installDriver } from '../../support/rollout/own-driver.js'
 import { commandsFor } from '../../support/rollout/run-commands.js'
+import { allowTestPod } from '../../support/rollout/test-pod-role.js'
 
 describeRollout('a rollout through a program', {}, (bed) => {
   async function specWith(fault = ''): Promise<Partial<RolloutRequest>> {
@@ -30,6 +31,7 @@ describeRollout('a rollout through a program', {}, (bed) => {
   it('gets its spec from init, and runs without an access file after a line that names the program', async () => {
     const { program } = (await specWith()).machines as { program?: string }
     const commands = await commandsFor({}, { KUBECONFIG: await bed.kube.kubeconfigFile('noderoll') })
+    await allowTestPod(bed)
 
     const wrong = await commands.run(['init', '--libvirt', 'kvm-1', '--force'])
     const init = await commands.run(['init', '--program', `${program}`, '--file', '-'])

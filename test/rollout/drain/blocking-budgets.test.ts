@@ -31,6 +31,7 @@ describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => 
     expect(stopped(bed)).toHaveLength((await bed.nodes()).length)
   }
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each([
     ['error', 'spec'],
     ['error', 'command'],

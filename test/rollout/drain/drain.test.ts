@@ -4,6 +4,7 @@ import { expectAsFound, found, labelNodes, nodeWrites } from '../../support/roll
 import {
   addBarePod,
   addBudget,
+  addLateBarePod,
   BUDGETS,
   evictions,
   PODS,
@@ -122,7 +123,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
   it('CKS-16, K1 evicts no pod at all if one pod on the node has no controller', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-1', replicas: 2 })
-    await addBarePod(bed.kube.api, 'debug', 'w-1')
+    addLateBarePod(bed, 'debug', 'w-1')
     const before = await found(bed)
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
@@ -132,7 +133,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     expect(end).toMatchObject({
       kind: 'failed',
       type: 'DrainRefused',
-      message: expect.stringContaining('and drain.barePods is "refuse"'),
+      message: expect.stringContaining('default/debug has no controller'),
     })
     expect(await evictions(bed.kube, position)).toEqual([])
     expect(bed.acts(false)).toEqual([])

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -62,7 +63,7 @@ describeRollout('drain.loadBalancerSettle', {}, (bed) => {
     })
 
     const notes = expect.arrayContaining([expect.stringContaining('may not list services')])
-    expect(await plan(RESIZE)).toMatchObject({ nodeCount: 1, refusals: [], warnings: [], notes })
+    expect(withSentences(await plan(RESIZE))).toMatchObject({ nodeCount: 1, refusals: [], warnings: [], notes })
   })
 
   async function plan(changes: typeof RESIZE): Promise<PlanReport> {

@@ -37,6 +37,24 @@ describeRollout('a drain on a shared worker, with the roles of the chart', { jud
     expect([await cordonedNodes(bed), await nodesOf(bed, 'web'), bed.acts()]).toEqual([['w-1'], ['w-2'], []])
   })
 
+  it('drains both of two nodes at once, so the first that blocks holds up no other', async () => {
+    await bed.startCluster({ workers: 3 })
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+    await place(bed, 'queue', { kind: 'StatefulSet', on: ['w-2'], startMs: 0 })
+    await allowDrain(bed)
+    await bed.startWorker()
+    const start = await bed.kube.audit.mark()
+    await Promise.all(['db', 'queue'].map((name) => addBudget(bed.kube.api, name, 1)))
+
+    const drain = await bed.start(drainSpec(bed, { names: ['w-1', 'w-2'] }))
+
+    const asked = async () => JSON.stringify(await evictions(bed.kube, start))
+    await waitUntil(async () => /db-0/.test(await asked()) && /queue-0/.test(await asked()), { for: 'both evictions' })
+    await drain.signal('cancel', { now: true })
+    expect(await drain.result()).toMatchObject({ outcome: 'cancelled' })
+    expect([await nodesOf(bed, 'db'), await nodesOf(bed, 'queue')]).toEqual([['w-1'], ['w-2']])
+  })
+
   it('the typed client moves a pool, and gets an all-clear', async () => {
     await startTwoPools(bed)
     await place(bed, 'web', { on: ['w-1', 'w-2'], startMs: 0 })

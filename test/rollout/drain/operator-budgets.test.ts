@@ -7,6 +7,7 @@ import { CloudNativePg } from '../../support/operators/cloud-native-pg.js'
 import { Longhorn } from '../../support/operators/longhorn.js'
 import { networkVolume } from '../../support/operators/operator.js'
 import { withOperator } from '../../support/operators/run-operator.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { readPage } from '../../support/recipes/page.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { fewestAvailable } from '../../support/rollout/placed-pods.js'
@@ -30,7 +31,10 @@ describeRollout('the budgets of operators', {}, (bed) => {
 
     await withOperator(bed, new Longhorn(), 2, async () => {
       const planned = await plan()
-      expect(planned).toMatchObject({ predictedFailures: [], warnings: [expect.stringContaining('manager-w-1')] })
+      expect(withSentences(planned)).toMatchObject({
+        predictedFailures: [],
+        warnings: [expect.stringContaining('manager-w-1')],
+      })
       expect(JSON.stringify(planned.findings)).not.toMatch(/kubectl|add 1 replica|waitCompleted/i)
       expect(await bed.roll(SPEC)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
     })

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { answer } from '../../support/proxy.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -210,17 +209,6 @@ describeRollout('the pace of a drain', { keepsWorker: true, proxy: true }, (bed)
     expect(await bed.roll({ ...RESIZE, ...changes })).toMatchObject({ kind: 'completed', result: { outcome: 'done' } })
 
     expect(fewest()).toBe(0)
-  })
-
-  it('evicts all pods at once without the permission to read Deployments, and names the rule', async () => {
-    bed.breaksOnPurpose('web', 'its new pods never become Ready, and noderoll may not read it')
-    await start()
-    await place(bed, 'web', { on: onFirstNode(2) })
-    const message = 'deployments.apps "web" is forbidden: User "noderoll" cannot get resource "deployments"'
-    bed.proxy.on({ path: /\/deployments\// }, answer(403, { kind: 'Status', code: 403, reason: 'Forbidden', message }))
-
-    const warnings = expect.arrayContaining([expect.stringContaining('resources: [deployments], verbs: [get]')])
-    expect(await bed.roll(RESIZE)).toMatchObject({ kind: 'completed', result: { outcome: 'done', warnings } })
   })
 
   it('continues if the workload is deleted while its pods wait', async () => {

@@ -4,7 +4,14 @@ import { MARK_KEYS } from '../../../src/core/marks/marks.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { found, isCordoned, markAsLeft, nodeWrites, patchNode, untilEvent } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.js'
+import {
+  addBarePod,
+  addBudget,
+  addLateBarePod,
+  BUDGETS,
+  evictions,
+  runWorkload,
+} from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { atLookOfAct } from '../../support/rollout/drain-story.js'
 import { marksOf, type Node, RolloutBed } from '../../support/rollout/rollout-bed.js'
@@ -186,7 +193,7 @@ describeRollout('a rollout that quarantines nodes with blocked drains', {}, (bed
 
   it('CKS-20, K1 uncordons the node that it is draining when it is cancelled, but not the quarantined node', async () => {
     await bed.startCluster({ workers: 3 })
-    await addBarePod(bed.kube.api, 'debug', 'w-1')
+    addLateBarePod(bed, 'debug', 'w-1')
     await hold('w-2')
     const before = await found(bed)
     const position = await bed.kube.audit.mark()

@@ -2,6 +2,7 @@ import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { BUDGETS, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
@@ -114,10 +115,10 @@ describeRollout('drain.startFirst', {}, (bed) => {
     await bed.startWorker()
     const drain = { timeout: '20s', startFirst: [{ namespace: 'default' }, { namespace: 'typo' }] }
 
-    const end = await bed.endOf(await bed.startType('planRollout', { ...spec(), drain }))
+    const plan = await (await bed.startType('planRollout', { ...spec(), drain })).result()
 
     const warnings = ['startFirst[1] selects no pod', 'strategy Recreate'].map((text) => expect.stringContaining(text))
-    expect(end).toMatchObject({ result: { warnings, refusals: [] } })
+    expect(withSentences(plan)).toMatchObject({ warnings, refusals: [] })
   })
 
   function spec(timeout = '2m'): RolloutRequest {

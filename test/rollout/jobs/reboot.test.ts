@@ -38,6 +38,7 @@ describeRollout('a reboot', { keepsWorker: true }, (bed) => {
       ...bed.target(),
       rollout: true,
       reboot: true,
+      verify: { testPod: false },
       overrideMaxUnavailable: 2,
     })
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { D2, D4 } from '../../support/azure/azure-bed.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
+import { warningsOf, withSentences } from '../../support/plan-sentences.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
@@ -22,11 +23,11 @@ describeRollout('an undo', { keepsWorker: true }, (bed) => {
     const end = await bed.roll({ pools, undo: true })
     const again = await bed.roll({ pools, undo: true })
 
-    expect(plan.warnings).toEqual([
+    expect(warningsOf(plan)).toEqual([
       'cannot undo in pool worker: root disks cannot shrink from 80 GiB',
       expect.stringMatching(/^the spec still holds .*; set pools.worker.offering to small$/),
     ])
-    expect(end).toMatchObject({ result: { warnings: expect.arrayContaining([plan.warnings[1]]) } })
+    expect(end).toMatchObject({ result: { warnings: expect.arrayContaining([warningsOf(plan)[1]]) } })
     expect([end, again]).toMatchObject([2, 0].map((count) => ({ result: { state: 'Running', done: { count } } })))
     expect(stopped(bed)).toEqual(['w-1', 'w-3', 'w-1', 'w-3'])
     expect(['w-1', 'w-2', 'w-3'].map((name) => cloud.machine(name).offering)).toEqual(['small', 'small', 'small'])
@@ -53,10 +54,10 @@ describeRollout('an undo', { keepsWorker: true }, (bed) => {
     )
     const end = await azure.roll({ pools, undo: true })
 
-    expect(plan.warnings).toEqual([
+    expect(warningsOf(plan)).toEqual([
       expect.stringContaining(`offering to ${D2}, and pools.worker.imageVersion to 13.0.1`),
     ])
-    expect(edited).toMatchObject({ nodeCount: 1, refusals: [], warnings: [] })
+    expect(withSentences(edited)).toMatchObject({ nodeCount: 1, refusals: [], warnings: [] })
     expect(end).toMatchObject({ kind: 'completed', result: { state: 'Running', pools: [{ outOfDate: 0 }] } })
     expect(azure.arm.scaleSets.get('workers')).toMatchObject({ size: D2, capacity: 2 })
     expect(azure.machines()).toEqual(['workers/0', 'workers/1'])

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, PODS } from '../../support/rollout/batch-pods.js'
+import { addLateBarePod, PODS } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { BED, Living, REBOOT } from './living.js'
 
@@ -10,7 +10,7 @@ describeRollout('the progress of an unfinished job', BED, (bed) => {
 
   /** A forgotten pod without a controller stops the job at this node. */
   async function stopAt(node: string, spec: Parameters<Living['run']>[0]): Promise<void> {
-    await addBarePod(ops.api, 'debug', node)
+    addLateBarePod(bed, 'debug', node)
     expect(await ops.run(spec), ops.said).toBe('DrainRefused')
     await ops.api.ok('DELETE', `${PODS}/debug`, { gracePeriodSeconds: 0 })
   }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
 import { leftOpenBy } from '../../support/open-change/ends.js'
 import { remediesOf } from '../../support/open-change/remedies.js'
-import { addBarePod } from '../../support/rollout/batch-pods.js'
+import { addLateBarePod } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { BED, Living, REBOOT, RESIZE } from './living.js'
 
@@ -22,10 +22,10 @@ describeRollout('the ways out', BED, (bed) => {
   it('of an urgent reboot do not include those of a failed resize', async () => {
     await ops.start()
     await ops.workload('StatefulSet', 'db', 1, { on: 'w-1' })
-    await addBarePod(ops.api, 'debug', 'w-3')
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['db'] })
     bed.expiresAt = /^awaitWorkloads.*is not Ready/
     expect(await ops.run(RESIZE)).toBe('WorkloadsUnhealthy')
+    addLateBarePod(bed, 'debug', 'w-3')
 
     expect(await ops.run({ ...REBOOT, nodes: ['w-3'] })).toBe('DrainRefused')
 

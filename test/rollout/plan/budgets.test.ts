@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { Progress } from '../../../src/core/model/progress.js'
+import { notesOf, withSentences } from '../../support/plan-sentences.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { labelNodes } from '../../support/rollout/batch-nodes.js'
 import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
@@ -34,7 +35,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     const end = await bed.endOf(handle)
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 5 }, state: 'Running' } })
-    expect((await handle.query<PlanReport>('plan')).notes).toEqual([
+    expect(notesOf(await handle.query<PlanReport>('plan'))).toEqual([
       'the drains of w-1, w-2, w-3 may wait for each other: they share disruption budget default/web, which allows 1 eviction at a time',
       expect.stringContaining('short workloads.timeout'),
     ])
@@ -106,7 +107,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     const warning =
       'noderoll cannot drain w-2: disruption budget default/only-on-w-2 never allows an eviction (needs 1 healthy of 1 pods, has 1). ' +
       remedy
-    expect((plan as unknown as { result: PlanReport }).result).toMatchObject({
+    expect(withSentences((plan as unknown as { result: PlanReport }).result)).toMatchObject({
       warnings: [warning],
       predictedFailures: [{ kind: 'budget', why: warning }],
       findings: expect.arrayContaining([
@@ -127,7 +128,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
       result: { done: { names: ['w-1'] }, warnings: [warning] },
     })
     const lists = await bed.kube.audit.since(position, { resource: 'poddisruptionbudgets', user: 'noderoll' })
-    // Only the two plans list the whole cluster.
-    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(2)
+    // Only the two plans and the check at the start list the whole cluster.
+    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(3)
   })
 })

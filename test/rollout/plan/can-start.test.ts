@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { grantNoderoll } from '../../support/kubernetes/bed.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
 import { writesSince } from '../../support/rollout/story-world.js'
@@ -35,7 +36,7 @@ describeRollout('a rollout that cannot start', { keepsWorker: true }, (bed) => {
     const plan = await waitUntil(refused, { for: 'a refusal in the plan' })
     const end = await bed.roll({ pools })
 
-    expect(plan).toMatchObject({ refusals: [expect.stringContaining(says)], warnings: [] })
+    expect(withSentences(plan)).toMatchObject({ refusals: [expect.stringContaining(says)], warnings: [] })
     expect(plan.missingRecords).toEqual(says.includes('records') ? ['ConfigMap'] : undefined)
     expect(end).toMatchObject({ kind: 'failed', type, message: expect.stringContaining(says) })
     expect(await writesSince(bed, start)).toEqual([])

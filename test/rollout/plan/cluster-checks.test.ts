@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import { standIn } from '../../support/kubernetes/stand-in.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { answer } from '../../support/proxy.js'
 import { stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { addBarePod } from '../../support/rollout/batch-pods.js'
@@ -22,16 +23,16 @@ describeRollout('the checks of the cluster in a plan', { proxy: true, keepsWorke
 
     const blind: PlanReport = await plan({ etcd, pools: { control: LARGE } })
 
-    expect(blind.predictedFailures).toEqual(blind.warnings.map((why) => ({ kind: 'preflight', why })))
-    expect(blind.warnings).toEqual([
+    expect(blind.predictedFailures).toEqual(warningsOf(blind).map((why) => ({ kind: 'preflight', why })))
+    expect(warningsOf(blind)).toEqual([
       expect.stringContaining('the preflight of c-1 would fail now: could not read the etcd members'),
       expect.stringMatching(/no other API server is healthy.*c-2 returned 404/),
     ])
-    expect((await plan({ etcd, pools: { worker: LARGE } })).warnings).toEqual([])
-    expect((await plan({ pools: { control: LARGE } })).warnings).toEqual([])
+    expect(warningsOf(await plan({ etcd, pools: { worker: LARGE } }))).toEqual([])
+    expect(warningsOf(await plan({ pools: { control: LARGE } }))).toEqual([])
   })
 
-  it('predict the failure of a drain, but only for a rollout that changes nodes', async () => {
+  it('refuse a pod that no drain takes, but only for a rollout that changes nodes', async () => {
     await bed.startCluster({ workers: 3 })
     await bed.startWorker()
     const pools = { worker: LARGE }
@@ -42,10 +43,9 @@ describeRollout('the checks of the cluster in a plan', { proxy: true, keepsWorke
 
     expect(healthy).toMatchObject({ predictedFailures: [], change: { actions: [{ kind: 'resize', drained: 3 }] } })
     // The rollout starts w-3 first, so its preflight will pass.
-    expect((await plan({ pools })).predictedFailures).toEqual([
-      { kind: 'drain', why: expect.stringContaining('will refuse to drain w-2: pod default/debug') },
-    ])
-    expect((await plan({ pools, rollout: false })).predictedFailures).toEqual([])
+    const refusals = [expect.stringContaining('will refuse to drain w-2: pod default/debug')]
+    expect(await plan({ pools })).toMatchObject({ refusals, predictedFailures: [] })
+    expect(await plan({ pools, rollout: false })).toMatchObject({ refusals: [], predictedFailures: [] })
   })
 
   it.each([

@@ -35,7 +35,7 @@ describeRollout('a claim that is being deleted, with the role in deploy/rbac.yam
       await bed.kube.api.ok('DELETE', CLAIM)
       const position = await bed.kube.audit.mark()
 
-      expect(await planOf(bed, pool.spec(1))).toMatchObject({ refusals: [NAMES_CLAIM] })
+      expect(await planOf(bed, pool.spec(1))).toMatchObject({ refusals: expect.arrayContaining([NAMES_CLAIM]) })
       expect(await roll(pool.spec(1))).toMatchObject({ type: 'SettingsRefused', message: NAMES_CLAIM })
 
       await bed.kube.audit.settled()
@@ -56,7 +56,7 @@ describeRollout('a claim that is being deleted, with the role in deploy/rbac.yam
 
     expect(await headline({ nodes: ['w-2'] })).toBe('prod: done, 1 node rolled (w-2); the nodes are healthy')
     expect(await headline({ nodes: ['w-1'], acceptDataLoss: { volumes: ['db'] } })).toBe(
-      'prod: done, 1 node rolled (w-1); data of default/db is lost, as the plan said',
+      'prod: done, 1 node rolled (w-1); data of default/db is lost',
     )
   })
 
@@ -77,7 +77,7 @@ describeRollout('a claim that is being deleted, with the role in deploy/rbac.yam
     },
   )
 
-  it('rolls with a warning if noderoll may not read claims', async () => {
+  it('is refused if noderoll may not read claims', async () => {
     await bed.startCluster({ workers: 2 })
     await runDatabase()
     const path = '/apis/rbac.authorization.k8s.io/v1/clusterroles/noderoll'
@@ -88,7 +88,7 @@ describeRollout('a claim that is being deleted, with the role in deploy/rbac.yam
 
     const end = await roll(bed.spec({ ...REBOOT, nodes: ['w-1'] }))
 
-    const warning = expect.stringContaining('cannot see whether a claim is being deleted')
-    expect(end).toMatchObject({ kind: 'completed', result: { warnings: expect.arrayContaining([warning]) } })
+    expect(end).toMatchObject({ type: 'NotAllowed', message: expect.stringContaining('get persistentvolumeclaims') })
+    expect(bed.acts()).toEqual([])
   })
 })

@@ -3,6 +3,7 @@ import { answer } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
 import { installDriver } from '../../support/rollout/own-driver.js'
+import { place } from '../../support/rollout/placed-pods.js'
 
 describeRollout('a login that sees too little', { proxy: true }, (bed) => {
   it.each([
@@ -43,5 +44,19 @@ describeRollout('a login that sees too little', { proxy: true }, (bed) => {
     await bed.startWorker()
 
     expect(await (await bed.startType('clusterStatus', bed.target())).result()).toMatchObject({ cluster: 'prod' })
+  })
+
+  it('does not call a job done whose workloads it can no longer read', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'web', { on: ['w-1'], startMs: 0 })
+    await bed.startWorker()
+    const message = 'deployments.apps "web" is forbidden: User "noderoll" cannot get resource "deployments"'
+    bed.proxy.on({ path: /\/deployments\// }, answer(403, { kind: 'Status', code: 403, reason: 'Forbidden', message }))
+
+    const end = await bed.roll({ pools: { worker: { offering: 'large' } } })
+
+    const rule = expect.stringContaining('resources: [deployments], verbs: [get]')
+    expect(end).toMatchObject({ type: 'NotAllowed', message: rule })
+    expect(bed.acts().filter((act) => act.startsWith('stop')).length).toBeLessThan(2)
   })
 })

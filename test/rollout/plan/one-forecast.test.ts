@@ -50,7 +50,16 @@ describeRollout('the plan, and the column noderoll of check', { keepsWorker: tru
   async function compare(): Promise<Record<string, string[]>> {
     await bed.startWorker()
     const drain = { startFirst: 'auto', timeout: '15m' } as const
-    const plan = await planOf(bed, bed.spec({ reboot: true, pools: { worker: {} }, batchTimeout: '1h', drain }))
+    const plan = await planOf(
+      bed,
+      bed.spec({
+        reboot: true,
+        pools: { worker: {} },
+        batchTimeout: '1h',
+        drain,
+        acceptDataLoss: { workloads: ['*/*'] },
+      }),
+    )
     const nodes = plan.order.flatMap((group) => group.nodes.map((line) => line.split(':')[0] ?? ''))
     const check = await checkCluster({ kubeconfig: await bed.kube.kubeconfigFile(), nodes })
 
@@ -105,12 +114,18 @@ describeRollout('the plan, and the column noderoll of check', { keepsWorker: tru
 
   it('agree about a budget beside a strict spread', async () => {
     await bed.startCluster({ workers: 2 })
-    const spread = { maxSkew: 2, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'DoNotSchedule' }
+    const labelSelector = { matchLabels: { app: 'web' } }
+    const spread = {
+      maxSkew: 2,
+      topologyKey: 'kubernetes.io/hostname',
+      whenUnsatisfiable: 'DoNotSchedule',
+      labelSelector,
+    }
     const on = ['w-1', 'w-1', 'w-2', 'w-2']
     await place(bed, 'web', { on, spec: { topologySpreadConstraints: [spread] } })
     await place(bed, 'twin', { on })
     for (const app of ['web', 'twin']) await addBudget(bed.kube.api, app, 3, 4)
 
-    expect(await compare()).toMatchObject({ certainBlocks: [], blocks: ['default/web'] })
+    expect(await compare()).toMatchObject({ certainBlocks: ['default/web'], blocks: ['default/web'] })
   })
 })

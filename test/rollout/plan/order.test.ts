@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { Progress } from '../../../src/core/model/progress.js'
+import { notesOf } from '../../support/plan-sentences.js'
 import { AvailabilityWatch, cordon, isCordoned, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
@@ -115,7 +116,7 @@ describeRollout('a rollout of several nodes', { keepsWorker: true }, (bed) => {
       expect(end).toMatchObject({ kind: 'completed', result: { done: { count: workers } } })
       expect(await watch.stop()).toHaveLength(atOnce)
       const notes = said === null ? [] : [`pool worker: ${said}`]
-      expect((await handle.query<PlanReport>('plan')).notes).toEqual(notes)
+      expect(notesOf(await handle.query<PlanReport>('plan'))).toEqual(notes)
       expect((await handle.query<Progress>('progress')).notes).toEqual(notes)
     },
   )

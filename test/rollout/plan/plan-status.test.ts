@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { ClusterStatus, PlanReport } from '../../../src/api/activities.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { notesOf, withSentences } from '../../support/plan-sentences.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { pausedRollout, writesSince } from '../../support/rollout/story-world.js'
@@ -68,7 +69,7 @@ describeRollout('the plan and the status of a cluster', { keepsWorker: true }, (
       const plan = await planOf({ pools: { worker: { maxUnavailable: 5 } } })
       const left = await planOf({ startStopped: false })
 
-      expect(plan).toMatchObject({
+      expect(withSentences(plan)).toMatchObject({
         startsStopped: ['w-3 (stopped)'],
         order: [{ pool: 'worker', recovery: true, nodes: ['w-3: stopped'] }],
         skipped: [{ name: 'c-1', why: expect.stringContaining('noderoll must not stop') }],
@@ -124,7 +125,7 @@ describeRollout('the plan and the status of a cluster', { keepsWorker: true }, (
       const plan = await planOf({ rollout: false, pools: { worker: { offering: 'large' } } })
 
       expect(plan.nodeCount).toBe(1)
-      expect(plan.notes).toContainEqual(expect.stringContaining('rollout: false'))
+      expect(notesOf(plan)).toContainEqual(expect.stringContaining('rollout: false'))
     })
 
     it('CKS-08 lists at most 100 nodes, but counts all of them', async () => {

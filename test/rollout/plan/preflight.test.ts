@@ -9,6 +9,7 @@ import {
   found,
   nodeWrites,
   patchNode,
+  resizeByHand,
   untilReadiness,
 } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -153,7 +154,7 @@ describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
   it('CKS-13, B07 passes for a node whose own etcd member is unhealthy, because the other two have quorum', async () => {
     await bed.startCluster({ control: 3, workers: 0 })
     const { cloud } = bed.cluster
-    for (const name of ['c-1', 'c-2']) cloud.machine(name).offering = 'large'
+    for (const name of ['c-1', 'c-2']) await resizeByHand(bed, name, 'large')
     member('c-3').healthy = false
     cloud.onRequest({ call: 'start', machine: 'c-3' }, () => {
       member('c-3').healthy = true
@@ -198,7 +199,7 @@ describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
     ],
   ])('CKS-12 waits while another control node is %s, and continues afterwards', async (_what, taken, freed, why) => {
     await bed.startCluster({ control: 3, workers: 0 })
-    for (const name of ['c-1', 'c-3']) bed.cluster.cloud.machine(name).offering = 'large'
+    for (const name of ['c-1', 'c-3']) await resizeByHand(bed, name, 'large')
     await patchNode(bed, 'c-3', taken)
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
@@ -288,7 +289,7 @@ describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
       preflight: { timeout: '1s' },
     })
     const actsBefore = bed.acts(false)
-    bed.cluster.cloud.machine('c-1').offering = 'large'
+    await resizeByHand(bed, 'c-1', 'large')
     bed.cluster.cloud.onRequest({ call: 'start', machine: 'c-2' }, () => {
       apiServer.ready = true
     })

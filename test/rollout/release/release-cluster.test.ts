@@ -1,6 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { addLateBarePod } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { release, releaseAgain, storedWorkers } from '../../support/rollout/releases.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
@@ -25,10 +26,7 @@ describeRollout('releaseCluster', {}, (bed) => {
 
   it('CKS-21 keeps state and lastError after a failed drain, and writes nothing if it runs again', async () => {
     await storedWorkers(bed, 2)
-    await bed.kube.api.ok('POST', '/api/v1/namespaces/default/pods', {
-      metadata: { name: 'bare' },
-      spec: { nodeName: 'w-1', containers: [{ name: 'c', image: 'i' }] },
-    })
+    addLateBarePod(bed, 'bare', 'w-1')
     const end = await bed.roll({ pools: LARGE })
 
     const released = await release(bed)

@@ -76,7 +76,7 @@ describeRollout('releaseCluster in a cluster whose Lease is held', { proxy: true
   it.each<[string, Record<string, string>, RegExp]>([
     ['another cluster', { identity: 'of-another-cluster' }, /identity of-another-cluster/],
     ['the same cluster under another name', { cluster: 'staging' }, /the cluster name staging, not prod/],
-    ['a newer version of noderoll', { version: '2' }, /has version "2", but this noderoll needs version "1"/],
+    ['a newer version of noderoll', { version: '3' }, /has version "3"/],
   ])('CKS-00 fails without any write if the stored record belongs to %s', async (_, data, says) => {
     await storedWorkers(bed, 1)
     await bed.kube.api.ok('PATCH', CONFIG_MAP, { data: { ...data, state: 'Updating' } })

@@ -7,6 +7,7 @@ import { D4 } from '../../support/azure/azure-bed.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
@@ -105,7 +106,7 @@ describeRollout('the replacement of a scale set with several zones', { keepsWork
     const retry = await plan({ pools: { worker: { offering: D4 } } })
     const end = await azure.roll({ undo: true })
 
-    expect(retry).toMatchObject({
+    expect(withSentences(retry)).toMatchObject({
       refusals: [],
       warnings: expect.arrayContaining([expect.stringContaining('without a node')]),
     })

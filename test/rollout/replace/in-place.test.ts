@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { D4 } from '../../support/azure/azure-bed.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -74,13 +75,14 @@ describeRollout('a change of scale set instances in place', { keepsWorker: true 
     await bed.startWorker()
 
     const end = await roll('update')
-    const plan = await bed.endOf(await bed.startType('planRollout', specWith('reimage')))
+    const plan = await (await bed.startType('planRollout', specWith('reimage'))).result()
 
     expect(end).toMatchObject({ kind: 'failed', type: 'SettingsRefused' })
     expect(end).toMatchObject({ message: expect.stringContaining('set machines.inPlace to reimage') })
-    expect(plan).toMatchObject({
-      kind: 'completed',
-      result: { notes: [expect.stringContaining('there is no spare capacity')], nodeCount: 3, refusals: [] },
+    expect(withSentences(plan)).toMatchObject({
+      notes: [expect.stringContaining('there is no spare capacity')],
+      nodeCount: 3,
+      refusals: [],
     })
     expect(acts()).toEqual([])
   })

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { sentencesOf } from '../../../src/core/findings/lists.js'
 import { D4 } from '../../support/azure/azure-bed.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -48,7 +49,7 @@ describeRollout('the model of a scale set', { keepsWorker: true }, (bed) => {
     await bed.startWorker()
     const pools = { worker: { imageVersion: '13.0.2' } }
 
-    expect((await planOf(bed, azure.spec({ pools }))).importantNotes?.join()).toContain(
+    expect(sentencesOf(await planOf(bed, azure.spec({ pools })), 'attention').join()).toContain(
       'allow Microsoft.Compute/locations/publishers/artifacttypes/offers/skus/versions/read on the subscription',
     )
     const mistyped = await azure.roll({ pools: { worker: { imageVersion: '13.0.99' } } })

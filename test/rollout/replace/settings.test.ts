@@ -116,7 +116,6 @@ describeRollout('the settings of a pool whose machines noderoll replaces', { kee
       result: {
         nodeCount: 3,
         refusals: [],
-        notes: [],
         order: [{ pool: 'worker', atOnce: 1 }],
         pools: [{ why: [expect.stringContaining('the model of the scale set changes image 13.0.1 → 13.1.0')] }],
       },

@@ -182,8 +182,8 @@ describeRollout('the checks before a rollout', { keepsWorker: true }, (bed) => {
         const end = await bed.roll({ pools: { worker: { offering: 'large' } } })
 
         expect(end).toMatchObject({
-          kind: 'completed',
-          result: { outcome: 'done', state: 'Running', done: { names: ['w-1', 'w-2'] } },
+          type: 'Incomplete',
+          result: { outcome: 'incomplete', state: 'Running', done: { names: ['w-1', 'w-2'] } },
         })
         const lastError = (await bed.record())?.lastError
         for (const name of names) {
@@ -206,8 +206,8 @@ describeRollout('the checks before a rollout', { keepsWorker: true }, (bed) => {
 
       expect(same).toMatchObject({ kind: 'completed', result: { outcome: 'done', done: { count: 0 } } })
       expect(differed).toMatchObject({
-        kind: 'completed',
-        result: { outcome: 'done', skipped: [{ name: 'c-1' }] },
+        type: 'Incomplete',
+        result: { skipped: [{ name: 'c-1' }] },
       })
       expect(stopped).toMatchObject({
         kind: 'completed',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { expectAsFound, found } from '../../support/rollout/batch-nodes.js'
+import { expectAsFound, found, resizeByHand } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 import { A, B, nodeWritesSince, storedSettings, writesSince } from '../../support/rollout/story-world.js'
@@ -60,7 +60,7 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
     await bed.roll({ rollout: false, pools: { a: { ...A, offering: 'large', rootDiskGiB: 80 }, b: B } })
     machine('b-2').offering = 'huge'
 
-    const end = await bed.roll({ pools: { b: { ...B, affinityGroups: [] } } })
+    const end = await bed.roll({ pools: { b: { ...B, affinityGroups: [] } }, nodes: ['a-1', 'a-2', 'b-2'] })
 
     expect(end).toMatchObject({
       kind: 'completed',
@@ -81,7 +81,7 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
   it('CKS-01 accepts every offering in a list as up to date, and uses the first one with free capacity', async () => {
     await bed.startCluster({ workers: 3 })
     await bed.startWorker()
-    machine('w-1').offering = 'huge'
+    await resizeByHand(bed, 'w-1', 'huge')
     bed.cluster.cloud.faults.add({
       call: 'start',
       machine: 'w-3',
@@ -183,8 +183,8 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
     const end = await bed.roll({ pools: { b: { ...B, offering: 'large' } } })
 
     expect(end).toMatchObject({
-      kind: 'completed',
-      result: { outcome: 'done', done: { names: ['b-1', 'b-2'] }, skipped: [{ name: 'a-1', pool: 'a' }] },
+      type: 'Incomplete',
+      result: { done: { names: ['b-1', 'b-2'] }, skipped: [{ name: 'a-1', pool: 'a' }] },
     })
     expect(bed.acts().filter((act) => act.endsWith('a-1'))).toEqual([])
     expect(machine('b-2').offering).toBe('large')
@@ -201,8 +201,8 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
     const end = await bed.roll({ pools: { a: { ...A, offering: 'large' }, b: { ...B, offering: 'large' } } })
 
     expect(end).toMatchObject({
-      kind: 'completed',
-      result: { outcome: 'done', done: { names: ['b-1'] }, skipped: [{ name: 'a-1' }] },
+      type: 'Incomplete',
+      result: { done: { names: ['b-1'] }, skipped: [{ name: 'a-1' }] },
     })
     expect((await bed.record())?.lastError).toMatch(/the disk offering is strictly fixed/)
     expect(machine('a-1').offering).toBe('small')
@@ -287,7 +287,7 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
       ],
       lastError: expect.stringMatching(/a-1.*strictly fixed/),
     }
-    expect(rolled).toMatchObject({ kind: 'completed', result: { ...answer, outcome: 'done' } })
+    expect(rolled).toMatchObject({ type: 'Incomplete', result: answer })
     expect(status).toMatchObject({ kind: 'completed', result: { ...answer, state: 'Running' } })
   })
 })

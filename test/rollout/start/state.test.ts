@@ -216,7 +216,7 @@ describeRollout('the stored state and settings of a cluster', { proxy: true, kee
       await arrangeTerminated()
       bed.proxy.on(storesLarge, answer(403, { kind: 'Status', message: 'a webhook said no' }))
 
-      const end = await bed.roll({ pools: LARGE })
+      const end = await bed.roll({ pools: LARGE, skipNodes: ['w-2'] })
 
       expect(end).toMatchObject({ kind: 'failed', type: 'SettingsRefused' })
       expect(await bed.record()).toMatchObject({ state: 'Alert', capacity: RECOUNTED })
@@ -228,7 +228,12 @@ describeRollout('the stored state and settings of a cluster', { proxy: true, kee
       await arrangeTerminated()
 
       const end = await bed.endOf(
-        await bed.startType('clusterRollout', bed.spec({ pools: LARGE }), WORKFLOW_ID, bed.skipping),
+        await bed.startType(
+          'clusterRollout',
+          bed.spec({ pools: LARGE, nodes: ['w-1', 'w-2'] }),
+          WORKFLOW_ID,
+          bed.skipping,
+        ),
       )
 
       expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'done', state: 'Running' } })

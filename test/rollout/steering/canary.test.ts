@@ -6,7 +6,7 @@ import { hasOffering, makeChangeBad, offerings } from '../../support/open-change
 import { startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
 import { outcomeOf, rollSkipping, sayEnd } from '../../support/open-change/ends.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
+import { addBudget, addLateBarePod, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
 import { fewestAvailable } from '../../support/rollout/placed-pods.js'
@@ -103,7 +103,7 @@ describeRollout('a canary', { keepsWorker: true }, (bed) => {
     await bed.startWorker()
     await runOn('w-2', 'skipped')
     await runOn('w-3', 'beside-bare')
-    await addBarePod(api, 'bare', 'w-3')
+    addLateBarePod(bed, 'bare', 'w-3')
     await runWorkload(api, 'Deployment', 'pinned', { on: 'w-4' })
     await runOn('w-5', 'free')
     const uids = async () => (await api.list(PODS)).map(({ metadata }) => metadata.uid)
@@ -113,7 +113,7 @@ describeRollout('a canary', { keepsWorker: true }, (bed) => {
     await untilHold(handle, 'approval')
 
     expect(await nodesOf('free')).toEqual(['w-1'])
-    expect((await uids()).filter((uid) => before.includes(uid))).toHaveLength(4)
+    expect((await uids()).filter((uid) => before.includes(uid))).toHaveLength(3)
     await handle.signal('cancel')
     await bed.endOf(handle)
   })

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.js'
+import { notesOf, warningsOf } from '../../support/plan-sentences.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
@@ -33,8 +34,8 @@ describeRollout('gates on a real Prometheus', { keepsWorker: true }, (bed) => {
     const plan: PlanReport = await (await bed.startType('planRollout', bed.spec({ pools, gates }))).result()
 
     const matching = (...patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern))
-    expect(plan.notes.filter((note) => note.startsWith('gate'))).toEqual(matching(/fine passes with 0.1/))
-    expect(plan.warnings.filter((note) => note.startsWith('gate'))).toEqual(
+    expect(notesOf(plan).filter((note) => note.startsWith('gate'))).toEqual(matching(/fine passes with 0.1/))
+    expect(warningsOf(plan).filter((note) => note.startsWith('gate'))).toEqual(
       matching(
         /misspelt is unknown: .*no series/,
         /idle is unknown: .*NaN/,
@@ -43,7 +44,9 @@ describeRollout('gates on a real Prometheus', { keepsWorker: true }, (bed) => {
         /scalar fails: -1 is below/,
       ),
     )
-    expect(plan.predictedFailures?.map(({ why }) => why)).toEqual(plan.warnings.filter((one) => one.startsWith('gate')))
+    expect(plan.predictedFailures?.map(({ why }) => why)).toEqual(
+      warningsOf(plan).filter((one) => one.startsWith('gate')),
+    )
     expect(plan.refusals).toEqual(matching(/syntax.*parse error/, /range.*returns a range/))
   })
 

@@ -4,6 +4,7 @@ import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { offerings } from '../../support/open-change/bad-change.js'
 import { leftOpenBy, outcomeOf, rollSkipping, sayEnd } from '../../support/open-change/ends.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
@@ -162,10 +163,12 @@ describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
       (await bed.startType('planRollout', bed.spec({ pools, ...fields }))).result()
     const other = (name: string, objects: object) => ({ ...GATE, name, objects: { ...GATE.objects, ...objects } })
 
-    const { notes, warnings } = await plan({
-      pools: { worker: { offering: 'large', maxUnavailable: 2 } },
-      gates: [GATE, other('none', { name: 'w-9' }), other('all', { name: undefined })],
-    })
+    const { notes, warnings } = withSentences(
+      await plan({
+        pools: { worker: { offering: 'large', maxUnavailable: 2 } },
+        gates: [GATE, other('none', { name: 'w-9' }), other('all', { name: undefined })],
+      }),
+    )
     const refused = await bed.roll({ pools, gates: [other('pods', { resource: 'pods' })] })
 
     expect(notes.join('\n')).toMatch(/gate storage is true for 1 of 1 nodes\n.*waits at least 1m 30s/)

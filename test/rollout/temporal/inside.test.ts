@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import { follow, remedyOf } from '../../support/open-change/remedies.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopLocalServer, temporalCli } from '../../support/rollout/local-commands.js'
@@ -95,6 +96,6 @@ describeRollout('a rollout of the cluster that runs its Temporal', {}, (bed) => 
     const plan: PlanReport = await planning.result()
 
     expect(plan.refusals).toEqual([])
-    expect(plan.warnings).toContainEqual(expect.stringMatching(/Temporal runs in this cluster.*default.db-0/))
+    expect(warningsOf(plan)).toContainEqual(expect.stringMatching(/Temporal runs in this cluster.*default.db-0/))
   })
 })

@@ -94,26 +94,12 @@ describeRollout('the test pod', { keepsWorker: true }, (bed) => {
     expect(await codes()).toEqual(['testPodNeedsLinux'])
   })
 
-  it('gets a warning in the plan if its image is a URL', async () => {
+  it('is refused if its image is a URL', async () => {
     const pool = await startOldPool(bed, 'restart', 2)
     await bed.startWorker()
 
     const plan = await planOf(bed, pool.spec(1, { verify: { testPod: { image: 'https://example.com/busybox' } } }))
 
-    expect([plan.refusals, plan.warnings]).toEqual([[], expect.arrayContaining([expect.stringMatching(/is a URL/)])])
-  })
-
-  it('is advised in the plan, and stops nothing without its role', async () => {
-    const pool = await startOldPool(bed, 'restart', 2)
-    await bed.startWorker()
-    const advice = async (fields: object) =>
-      (await planOf(bed, pool.spec(1, fields))).findings?.filter(({ subject }) => subject === 'verify.testPod')
-
-    expect(await advice({})).toMatchObject([{ code: 'noTestPod', level: 'attention' }])
-    expect(await advice(WITH_TEST_POD)).toMatchObject([{ code: 'testPodNotAllowed', level: 'attention' }])
-    expect(await (await bed.start(pool.spec(1, WITH_TEST_POD))).result()).toMatchObject({
-      outcome: 'done',
-      testPod: { untested: 2, gaps: [{ why: expect.stringContaining('may not run pods in the namespace default') }] },
-    })
+    expect(plan.refusals).toEqual([expect.stringMatching(/is a URL/)])
   })
 })

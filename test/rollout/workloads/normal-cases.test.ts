@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
+import { withSentences } from '../../support/plan-sentences.js'
 import { answer } from '../../support/proxy.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
+import { addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { readyAfter } from '../../support/rollout/placed-pods.js'
 import { DEPLOYMENTS, NEVER_READY, runSlowDeployment, serving, setReady } from '../../support/rollout/workloads.js'
@@ -77,7 +78,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
       await addPod('w-1')
     }
 
-    const { warnings } = await plan()
+    const { warnings } = withSentences(await plan())
     const [end] = await Promise.all([bed.roll(RESIZE), operator()])
 
     expect(end).toMatchObject(DONE)
@@ -125,18 +126,6 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     await cordon(false)
   }
 
-  it('without the permission to read Deployments, and plan and result name the rule', async () => {
-    bed.breaksOnPurpose('web', 'its new pods never become Ready, and noderoll may not read it')
-    await start(1)
-    await runSlowDeployment(bed.kube.api, 'web', { on: {} })
-    const message = 'deployments.apps "web" is forbidden: User "noderoll" cannot get resource "deployments"'
-    bed.proxy.on({ path: /\/deployments\// }, answer(403, { kind: 'Status', code: 403, reason: 'Forbidden', message }))
-    const warning = /does not check that Deployments recover.*resources: \[deployments\], verbs: \[get\]/
-
-    expect((await plan()).warnings).toEqual([expect.stringMatching(warning)])
-    expect(await bed.roll(RESIZE)).toMatchObject(doneWith(warning))
-  })
-
   it('without reading the workloads of other nodes', async () => {
     const { api } = bed.kube
     await start(2)
@@ -158,13 +147,11 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
   it('its plan, which shows the impact', async () => {
     await bed.startCluster({ workers: 1, machine: { offering: 'huge', rootDiskGiB: 50 } })
     await bed.startWorker()
-    await addBarePod(bed.kube.api, 'bare', 'w-1')
     await addOwnedPod('db', DATABASE, {
       containers: [{ ...MAIN, resources: { requests: { cpu: '6' } } }],
     })
 
     expect((await plan()).impact).toEqual([
-      expect.stringContaining('will refuse to drain w-1: pod default/bare has no controller'),
       expect.stringContaining('pod default/db will not fit on w-1 with offering large: it requests 6 CPU'),
       expect.stringContaining('Database.example.com default/owner will be down'),
     ])

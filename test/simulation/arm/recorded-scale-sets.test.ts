@@ -47,6 +47,7 @@ describe('scale sets of the simulated ARM API, compared with recorded traffic of
 
   afterEach(() => arm.close())
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each(STORIES)(
     'answers the requests of $file with the recorded status, async headers and body keys',
     async (story) => {

@@ -51,6 +51,7 @@ describe('the simulated ARM API, compared with recorded traffic of Azure', () =>
 
   afterEach(() => arm.close())
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each(STORIES)(
     'answers the requests of $file with the recorded status, async headers and body keys',
     async (story) => {

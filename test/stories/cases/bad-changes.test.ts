@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { EVICTS_FIRST, NO_TEST_POD, play } from '../case.js'
 import type { App } from '../story.js'
 import { ALL, saying, UNHEALTHY } from './words.js'
 
@@ -31,6 +31,7 @@ it('begins no node while a pod fails on a changed node, although the next nodes 
 
 it('checks an application that arrives on the last node after its choice', async () => {
   const ends = await play({
+    spec: EVICTS_FIRST,
     nodes: 2,
     apps: [{ name: 'web', on: ['w-2'] }],
     bad,
@@ -103,6 +104,7 @@ it.each([
   ['after a trial', [{ spec: { limit: 1 } }]],
 ])('keeps pods off a first, empty node that starts none, and changes no second node %s', async (_, trial) => {
   const ends = await play({
+    spec: { ...NO_TEST_POD, ...EVICTS_FIRST },
     nodes: 2,
     apps: [{ name: 'web', prefers: 'w-2' }],
     bad: { symptom: 'stuck' },
@@ -121,7 +123,7 @@ it('finds the changed node that starts no pod if a budget blocks the next drain,
     nodes: 2,
     apps: [{ name: 'web', replicas: 2, prefers: 'w-2', budget: true }],
     bad: { symptom: 'stuck' },
-    spec: { drain: { onBlocked: 'quarantine' } },
+    spec: { ...NO_TEST_POD, drain: { onBlocked: 'quarantine', startFirst: [] } },
   })
 
   const said = saying(/no pod has started on w-1 since its change/)

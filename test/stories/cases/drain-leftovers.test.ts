@@ -43,6 +43,7 @@ it('names the pods that a drain leaves on its node', async () => {
 
   expect(drain && [sayDrained(drain), ...drainVerdictLines(drain)]).toEqual([
     'w-1 is cordoned, but not empty',
+    'Moved: default/web.',
     expect.stringMatching(/^These pods stay: default\/cache-/),
   ])
 })
@@ -60,7 +61,7 @@ it('opens the old nodes after three minutes if the new ones vanish in the soak',
   )
   const [end] = await playDrains({ ...moving, apps: [WEB, DNS], life, steps: [{ do: 'drain', asked: MOVE }] })
 
-  expect(end).toMatchObject({ type: 'SoakFailed', said: expect.stringMatching(/finds no node/), cordoned: [] })
+  expect(end).toMatchObject({ type: 'SoakFailed', said: expect.stringMatching(/has no node/), cordoned: [] })
   expect(end.downSeconds.web).toBeLessThan(360)
 })
 
@@ -84,22 +85,21 @@ describe('a moved pod that fails on its new node', () => {
       steps: [W1, ...later],
     })
 
+  it('moves back, and the node of the drain returns', async () => {
+    const [end] = await play()
+
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], places: { db: ['w-1'] } })
+    expect(end.downSeconds.db).toBeLessThan(200)
+    expect(end.said).not.toMatch(/kubectl delete/)
+  })
+
   it('keeps each retry from being done', async () => {
     const [, ...retries] = await play(W1, W1)
 
-    expect(retries).toMatchObject(Array(2).fill({ result: { outcome: 'failed' }, said: saying(/default\/db-/) }))
+    expect(retries).toMatchObject(Array(2).fill({ result: { outcome: 'failed' }, said: saying(/default\/db/) }))
   })
 
-  it('no longer counts after a release', async () => {
-    expect((await play({ do: 'release' }, W1)).at(-1)).toMatchObject({ type: 'done' })
-  })
-
-  it('gets a way back that also ends that pod', async () => {
-    const [{ remedies }] = await play()
-
-    expect(remedies[0]).toMatchObject({
-      command: ['kubectl', 'uncordon', 'w-1'],
-      further: [expect.arrayContaining(['kubectl', 'pod', saying(/^db-/)])],
-    })
+  it('leaves no mark after a release', async () => {
+    expect((await play({ do: 'release' })).at(-1)).toMatchObject({ cordoned: [], marked: [] })
   })
 })

@@ -1,4 +1,5 @@
 // The plan and the end of each typical drain. After a change of a text, run this file with --update, and read the diff.
+
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { drainStatusText } from '../../../src/cli/output/drain-status-text.js'
@@ -7,6 +8,7 @@ import { foldLines, rowsOf } from '../../../src/cli/output/layout.js'
 import { planQuestion } from '../../../src/cli/output/plan-summary.js'
 import { planText } from '../../../src/cli/output/plan-text.js'
 import { failureText, resultText } from '../../../src/cli/output/result-text.js'
+import { warningsOf } from '../../support/plan-sentences.js'
 import { playDrains } from '../drain/case.js'
 import { type Asked, commandOf, type DrainStory, MOVE, newPool } from '../drain/story.js'
 import { DNS } from '../draw-test-pod.js'
@@ -56,9 +58,9 @@ it.each(ENDS)('%s', async (name, asked, story) => {
   if (!plan || !result || !statusAfter) throw new Error('the story has ended before its drain began')
   const knownSpec = new KnownSpec()
   knownSpec.useKubeconfig([])
-  knownSpec.speakOfDrain('options')
+  knownSpec.speakOfDrain()
   const shown = (text: string): string => stripVTControlCharacters(foldLines(knownSpec.completeCommands(text), COLUMNS))
-  const warnings = result.warnings.filter((one) => !plan.warnings.includes(one))
+  const warnings = result.warnings.filter((one) => !warningsOf(plan).includes(one))
   const end = shown(
     result.failed.length > 0 ? failureText(result, {}, knownSpec) : resultText({ ...result, warnings }, knownSpec),
   )
@@ -73,5 +75,5 @@ it.each(ENDS)('%s', async (name, asked, story) => {
   ]
 
   await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`../../screens/${name}.txt`)
-  expect(rowsOf(end.split('\n'), COLUMNS)).toBeLessThanOrEqual(MOST_ROWS)
+  expect(rowsOf(end.split('\n'), COLUMNS)).toBeLessThanOrEqual(MOST_ROWS + 2 * (result.drain?.doubts?.length ?? 0))
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { playDrains } from '../drain/case.js'
-import type { Asked, DrainStep } from '../drain/story.js'
+import { type Asked, type DrainStep, newPool } from '../drain/story.js'
 import { ALL, saying } from './words.js'
 
 const WEB = { name: 'web', on: ALL }
@@ -18,13 +18,70 @@ describe('the pods of a drained node', () => {
     expect(end.places.admin).toEqual([saying(/w-[23]/)])
   })
 
-  it('moves replicas a few at a time, and ends soon after the last is Ready', async () => {
+  it('moves replicas a few at a time, and ends once the last has stayed Ready for 30 s', async () => {
     const [end] = await playDrains({ apps: [{ name: 'web', on: Array(4).fill('w-1') }], steps: [W1], isExact: true })
 
     expect(end).toMatchObject({ type: 'done', fewest: { web: 3 } })
     expect(end.places.web).toHaveLength(4)
     // A pod is Ready 8 s after the eviction of the one before it.
-    expect(end.seconds - (end.moves.at(-1)?.at ?? 0)).toBeLessThan(8 + 20)
+    expect(end.seconds - (end.moves.at(-1)?.at ?? 0)).toBeCloseTo(8 + 30 + 2, -1)
+  })
+
+  it('drains its nodes together, at the pace of each workload', async () => {
+    const names = ['w-1', 'w-2', 'w-3', 'w-4']
+    const apps = [
+      { name: 'web', on: [...names, 'w-5'], start: 20 },
+      ...names.map((on) => ({ name: `on-${on}`, on: [on, 'w-5'] })),
+    ]
+    const [end] = await playDrains({ nodes: 6, apps, steps: [drain({ names })], isExact: true })
+
+    expect(end).toMatchObject({ type: 'done', cordoned: names, fewest: { web: 4 } })
+    expect(end.moves.filter(({ app, at }) => app !== 'web' && at < 5)).toHaveLength(4)
+  })
+
+  it.each([
+    ['at once', 'crash'],
+    ['after 10 s', 10],
+  ] as const)('stops at a patched node on which they crash %s', async (_, symptom) => {
+    const patched = { added: newPool(1), bad: { app: 'web', symptom } }
+    const [end] = await playDrains({
+      ...patched,
+      apps: [
+        { ...WEB, on: ['w-1', ...ALL] },
+        { name: 'api', on: ['w-1', 'w-1', 'w-1', 'w-2'] },
+      ],
+      steps: [W1],
+    })
+
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], fewest: { web: 3 }, said: saying(/n-1/) })
+    expect(end.places.web).toEqual(Array(4).fill(saying(/^w-/)))
+    expect(end.marked).toEqual(['n-1'])
+  })
+
+  it('takes a database down only once the other pods of several nodes have started', async () => {
+    const db = { name: 'db', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
+    const life = [{ what: 'registry fails', lasts: 40 }] as const
+    const [end] = await playDrains({ apps: [WEB, db], life, steps: [drain({ names: ['w-1', 'w-2'] })] })
+
+    expect(end.type).toBe('done')
+    expect(end.downSeconds.db).toBeLessThan(20)
+  })
+
+  it('lets the crashed client of a slow database start once more', async () => {
+    const db = { name: 'db', kind: 'StatefulSet', on: ['w-1'], volume: 'ReadWriteOnce', mount: 120, start: 90 } as const
+    const client = { name: 'shop', on: ALL, uses: { app: 'db', symptom: 'crash' } } as const
+
+    expect(await playDrains({ apps: [client, db], steps: [W1] })).toMatchObject([{ type: 'done' }])
+  })
+
+  it('names a pod that its strict spread holds, and ends', async () => {
+    const [end] = await playDrains({
+      apps: [{ ...WEB, on: [...ALL, ...ALL], spread: 'host' }],
+      steps: [drain({ names: ['w-1'], acceptPending: true })],
+    })
+
+    expect(end).toMatchObject({ type: 'done', result: { drain: { waiting: ['Deployment default/web'] } } })
+    expect(end.seconds).toBeLessThan(180)
   })
 
   it('cordons all selected nodes first, so that no pod moves twice', async () => {
@@ -51,17 +108,70 @@ describe('the pods of a drained node', () => {
     })
 
     expect(end).toMatchObject({ type: 'done', result: { drain: { waiting: ['Deployment default/local'] } } })
-    expect(end.plan?.findings).toContainEqual(expect.objectContaining({ code: 'podTied' }))
+    expect(end.plan?.findings).toContainEqual(expect.objectContaining({ code: 'workloadDown', cause: 'untilBack' }))
     expect(next).toMatchObject({ type: 'done', cordoned: ['w-2'], places: { local: ['w-1'] } })
   })
 
   it('goes on to the next node while a tied pod waits', async () => {
     const apps = [WEB, { name: 'local', pinnedTo: 'w-1' }, { name: 'pair', on: ['w-1', 'w-2'], onlyOn: ['w-1', 'w-2'] }]
-    const [end] = await playDrains({ apps, steps: [drain({ names: ['w-1', 'w-2'] })] })
+    const [end] = await playDrains({ apps, steps: [drain({ names: ['w-1', 'w-2'], acceptPending: true })] })
 
     expect(end).toMatchObject({ type: 'done', cordoned: ['w-1', 'w-2'], places: { local: [], pair: [] } })
     expect(end.seconds).toBeLessThan(180)
   })
+
+  it('starts the last replica first if its Deployment is scaled down meanwhile', async () => {
+    const [end] = await playDrains({
+      apps: [{ name: 'web', on: ['w-1', 'w-2'], start: 90 }],
+      life: [{ what: 'scale', app: 'web', at: 30, by: -1 }],
+      steps: [drain({ names: ['w-1', 'w-2'] })],
+    })
+
+    expect(end).toMatchObject({ type: 'done', fewest: { web: 1 }, places: { web: ['w-3'] } })
+  })
+
+  it('watches the moved pods although a tied pod waits', async () => {
+    const [end] = await playDrains({
+      apps: [WEB, { name: 'local', pinnedTo: 'w-1' }],
+      added: newPool(1),
+      bad: { app: 'web', symptom: 10 },
+      steps: [drain({ names: ['w-1'] })],
+    })
+
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], places: { local: ['w-1'] } })
+  })
+
+  it('names a client that fails without a tied server, and ends', async () => {
+    const [end] = await playDrains({
+      apps: [
+        { ...WEB, uses: { app: 'db', symptom: 'crash' } },
+        { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1' },
+      ],
+      steps: [W1],
+    })
+
+    expect(end).toMatchObject({ type: 'done', result: { drain: { waiting: ['StatefulSet default/db'] } } })
+    expect(end.result?.lostPods).toContainEqual(expect.objectContaining({ workload: 'Deployment default/web' }))
+    expect(end.seconds).toBeLessThan(180)
+  })
+
+  it.each(['w-1', 'w-2'])(
+    'takes no database on %s down while a failing pod keeps w-1 from being emptied',
+    async (on) => {
+      const [end] = await playDrains({
+        nodes: 4,
+        apps: [
+          { name: 'lost', on: ['w-1'], hasLostImage: true },
+          { name: 'db', kind: 'StatefulSet', on: [on], volume: 'ReadWriteOnce' },
+          { name: 'web', on: ['w-2', 'w-3'], start: 40 },
+        ],
+        steps: [drain({ names: ['w-1', 'w-2'] })],
+      })
+
+      expect(end).toMatchObject({ said: saying(/Why: .*default\/lost/), cordoned: [], fewest: { lost: 1, db: 1 } })
+      expect(end.seconds).toBeLessThan(1_000)
+    },
+  )
 
   it('keeps a single replica running if its image has left the registry', async () => {
     const [end] = await playDrains({ apps: [{ name: 'lost', on: ['w-1'], hasLostImage: true }], steps: [W1] })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import type { Story } from '../story.js'
 
 const CUT_OFF = { symptom: 'cut off' } as const
@@ -99,7 +99,7 @@ it.each<[string, Story]>([
       apps: [{ name: 'web', replicas: 3 }],
       bad: { symptom: 'stuck' },
       life: [{ what: 'scale', after: 'w-1 returns', at: 10 }],
-      spec: { limit: 1 },
+      spec: { limit: 1, ...NO_TEST_POD },
     },
   ],
 ])('is not done if %s', async (_, story) => {
@@ -148,7 +148,7 @@ it('drains a Deployment with a budget while it has two ReplicaSets', async () =>
   expect(ends).toMatchObject([{ type: 'done', fewest: { web: 1 } }])
 })
 
-it('warns of two writers also if the new pod may lack room', async () => {
+it('refuses two writers also if the new pod may lack room', async () => {
   const [end] = await play({
     nodes: 2,
     room: 2,
@@ -160,7 +160,7 @@ it('warns of two writers also if the new pod may lack room', async () => {
     spec: { nodes: ['w-1'], drain: { gracePeriod: '10s' } },
   })
 
-  expect(end?.plan?.findings?.filter(({ code }) => code === 'twoWriters')).toHaveLength(2)
+  expect(end?.said).toMatch(/two pods of \S+ default\/db .*two pods of \S+ default\/wiki /)
 })
 
 describe('an undo', () => {

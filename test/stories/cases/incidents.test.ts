@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import type { App, End, Story } from '../story.js'
 import { REBOOT, UNHEALTHY } from './words.js'
 
@@ -162,7 +162,7 @@ it('moves the version that has run first, beside a stuck deploy', async () => {
 })
 
 it('moves only the stuck pods without a volume, and says why, if it may not list events', async () => {
-  const [end] = await play({ apps: [db, other], bad: { symptom: 'stuck' }, mayNotListEvents: true })
+  const [end] = await play({ spec: NO_TEST_POD, apps: [db, other], bad: { symptom: 'stuck' }, mayNotListEvents: true })
 
   expect(end?.ready).toEqual({ db: 0, other: 4 })
   expect(end?.result?.warnings.join()).toContain('default/db-0 is slow or broken, because it may not list events')

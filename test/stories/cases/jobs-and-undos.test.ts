@@ -185,6 +185,16 @@ describe('the undo of a resize', () => {
     ).toMatchObject({ type: 'done', sizes: 'small small medium' })
   })
 
+  it('ends a failed change, although a person has resized the machine on which it failed', async () => {
+    const apps = [{ name: 'agent', kind: 'DaemonSet' } as const]
+    const bad = { app: 'agent', symptom: 'crash', size: 'large' } as const
+    const grown: Step = { do: 'resize by hand', node: 'w-1', size: 'medium' }
+
+    const ends = await playYear({ sizes: SMALL, apps, bad, steps: [one('large'), grown, UNDO, { do: 'patch' }] })
+
+    expect(ends.slice(-2)).toMatchObject(Array(2).fill({ type: 'done', sizes: 'medium small small' }))
+  })
+
   it('leaves its other pools while it takes back the open change of a late node', async () => {
     const trial = spec({ a: listed('huge', 'w-1', 'w-2', 'w-3'), b: LISTS.b }, { limit: 1 })
 

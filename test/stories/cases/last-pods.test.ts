@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { EVICTS_FIRST, play } from '../case.js'
 import type { App, LifeEvent } from '../story.js'
 import { ALL, saying } from './words.js'
 
@@ -13,7 +13,7 @@ it.each<[string, App, LifeEvent, RegExp]>([
   ['is lost with its node', { ...DB, on: ['w-3', 'spot'] }, DIES, /db-1 on spot/],
   ['has no node left', { name: 'db', on: ['w-3', 'spot'], onlyOn: ['w-3', 'spot'], apart: true }, DIES, /has no node/],
 ])('keeps the last working pod if the other one %s after the plan', async (_, app, event, broken) => {
-  const [end] = await play({ apps: [app], life: [event] })
+  const [end] = await play({ apps: [app], life: [event], spec: app.apart ? {} : EVICTS_FIRST })
 
   expect(end).toMatchObject({ type: 'DrainBlocked', said: saying(/last working pod/), fewest: { db: 1 }, cordoned: [] })
   expect(end?.said).toMatch(broken)
@@ -36,7 +36,7 @@ it.each<[string, App[], string, string[]]>([
   const ends = await play({ apps, life: [BREAKS], runs, hasNoControl: true })
 
   expect(ends).toMatchObject([{ type: 'DrainBlocked' }, { type }])
-  expect(ends[1]?.planBefore?.findings?.flatMap(({ code }) => (code === 'noTestPod' ? [] : code))).toEqual(planned)
+  expect(ends[1]?.planBefore?.findings?.flatMap(({ code }) => (code === 'testPod' ? [] : code))).toEqual(planned)
 })
 
 it('goes on as soon as the other pod has healed', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { EVICTS_FIRST, play } from '../case.js'
 import type { App, LifeEvent, Story } from '../story.js'
 
 const app = { name: 'app', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
@@ -83,7 +83,7 @@ describe('a pod that fails on a changed node', () => {
   it('moves back after its own whole time, if another app has stopped the rollout early', async () => {
     const apps = [app, { name: 'hanging', on: ['w-2'], prefers: 'w-1' }, other]
     const life = [{ what: 'broken place', app: 'hanging', on: 'w-1' }] as const
-    const [end] = await play({ apps, bad, life })
+    const [end] = await play({ spec: EVICTS_FIRST, apps, bad, life })
 
     expect(end?.ready).toMatchObject({ app: 1, hanging: 1 })
     expect(end?.downSeconds.hanging).toBeGreaterThan(600)

@@ -43,6 +43,25 @@ describe('a good move', () => {
     expect(end.testPods.map(({ on }) => on)).toEqual(expect.arrayContaining(['a-51', 'a-52']))
   })
 
+  it('takes only the old nodes if its selector also matches the new ones', async () => {
+    const [end] = await move({ steps: [step({ selector: 'kubernetes.io/os=linux' })] })
+
+    expect(end).toMatchObject({ verdict: 'all-clear', cordoned: ALL, result: { allClear: true } })
+  })
+
+  it('has nothing to move if its selector matches only new nodes', async () => {
+    const [end] = await move({ steps: [step({ selector: 'pool=new' })], hasNoControl: true })
+
+    expect(end).toMatchObject({ type: 'done', ...UNTOUCHED, result: { drain: { nodes: { count: 0 } } } })
+    expect(end.result?.allClear).toBeUndefined()
+  })
+
+  it('names the CronJobs that it has not seen run', async () => {
+    const [end] = await move({ cronJobs: [{ name: 'nightly' }, { name: 'report', every: 120 }] })
+
+    expect(end).toMatchObject({ verdict: 'all-clear', result: { drain: { unseenJobs: ['default/nightly'] } } })
+  })
+
   it('takes first the node that another tool is removing', async () => {
     const [end] = await move({ life: [{ what: 'node is replaced', on: 'w-3', at: -5, lasts: 30 }] })
 
@@ -51,6 +70,13 @@ describe('a good move', () => {
 
   it.each<[string, Partial<DrainStory>, ...App[]]>([
     ['clients that crash while their database moves', {}, { ...DB, mount: 30 }, SHOP],
+    [
+      'a strict spread that ignores cordoned nodes',
+      {},
+      { name: 'spread', on: ALL, spread: 'host', honorsTaints: true },
+    ],
+    ['a job that runs on the new nodes', { cronJobs: [{ name: 'report', every: 120 }] }],
+    ['a job that fails now and then', { cronJobs: [{ name: 'report', every: 120, failsEvery: 2 }] }],
     ['a registry that fails for 40 s', { life: [{ what: 'registry fails', at: 5, lasts: 40 }] }],
     ['a DaemonSet that needs three minutes on a fresh node', {}, { ...AGENT, name: 'logs', crashesFor: 180 }],
     ['a DaemonSet that is broken everywhere', { life: [{ what: 'outage', app: 'agent', symptom: 'crash', at: -900 }] }],
@@ -73,7 +99,11 @@ describe('before the first cordon', () => {
     [/db .* zone of its volume/, ZONAL, { ...DB, on: undefined, zone: 2 }],
     [/would find no room/, { room: 4, added: newPool(1) }],
     [/no node has the labels pool=new/, { added: [] }],
-    [/old and new at once/, { steps: [step({ to: 'kubernetes.io/os=linux' })], hasNoControl: true }],
+    [
+      /old and new at once/,
+      { steps: [{ do: 'drain', asked: { names: ['n-1'], to: 'pool=new' } }], hasNoControl: true },
+    ],
+    [/spread .*nodeTaintsPolicy: Honor/, {}, { name: 'spread', on: ALL, spread: 'host' }],
   ])('refuses with %s', async (words, fields, ...apps) => {
     expect(await move(fields, ...apps)).toMatchObject([{ type: 'SettingsRefused', said: saying(words), ...UNTOUCHED }])
   })
@@ -125,6 +155,18 @@ describe('a stop', () => {
     expect(end).toMatchObject({ type: UNHEALTHY, ...WAY_BACK, places: { db: [saying(/^w-/)] } })
     expect(end.downSeconds.db).toBeGreaterThan(180)
     expect(end.downSeconds.db).toBeLessThan(300)
+  })
+
+  it('comes after three minutes for a disk that does not attach', async () => {
+    const [end] = await move({ bad: { symptom: 'no disks' } }, DB)
+
+    expect(end).toMatchObject({
+      type: UNHEALTHY,
+      ...WAY_BACK,
+      said: saying(/FailedAttachVolume/),
+      places: { db: [saying(/^w-/)] },
+    })
+    expect(end.downSeconds.db).toBeLessThan(210)
   })
 
   it('first advises the way back if an app is still down, and the autoscaler has left that way', async () => {
@@ -229,10 +271,33 @@ describe('a doubt', () => {
     ['a DaemonSet of the old pool', 'daemonSetOnlyOnOld', {}, { ...AGENT, name: 'driver', pool: 'old' }],
     ['a CronJob for the old pool', 'selectsOldNodes', { cronJobs: [{ name: 'backup', pool: 'old' }] }],
     ['an idle workload for the old pool', 'selectsOldNodes', {}, { name: 'batch', replicas: 0, pool: 'old' }],
+    [
+      'a job that fails on the new nodes',
+      'jobFailsOnNewNode',
+      { cronJobs: [{ name: 'report', every: 120 }], bad: { app: 'report', symptom: 'crash' } },
+    ],
     ['a missing right', 'unchecked', { forbidden: ['cronjobs'] }],
-    ['a test pod that cannot run', 'unchecked', { network: { image: 'refused' } }],
   ])('keeps the old nodes after %s', async (_, code, fields, ...apps) => {
     expect(await move(fields, ...apps)).toMatchObject([{ type: 'done', doubts: [code], cordoned: ALL, protected: ALL }])
+  })
+
+  it('has no allClear, until --ignore dismisses it', async () => {
+    const steps = [step({ soak: '10s' }), step({ soak: '10s', ignore: ['default/driver'] })]
+    const [doubted, ignored] = await move({ steps, hasNoControl: true }, { ...AGENT, name: 'driver', pool: 'old' })
+
+    expect([doubted.doubts, doubted.result?.allClear]).toEqual([['daemonSetOnlyOnOld'], undefined])
+    expect(ignored?.result).toMatchObject({ allClear: true, drain: { ignored: ['default/driver'] } })
+  })
+
+  it('comes if --to has never matched a node', async () => {
+    const [end] = await move({ steps: [step({ to: 'pool=nwe', autoscaler: true, soak: '10s' })], hasNoControl: true })
+
+    expect(end).toMatchObject({ doubts: ['noNewNode'], protected: ALL })
+    expect(end.testPods.map(({ on }) => on)).toContain('n-1')
+  })
+
+  it.each(['refused', 'hangs'] as const)('moves no pod if the image of the test pod is missing: %s', async (image) => {
+    expect(await move({ network: { image } })).toMatchObject([{ type: 'PreflightFailed', cordoned: [], moves: [] }])
   })
 
   it('names a node without a resolver that the autoscaler has added for the last pods', async () => {

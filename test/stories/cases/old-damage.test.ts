@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { EVICTS_FIRST, play } from '../case.js'
 import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
 
 it('finishes with a critical DaemonSet that was broken before, and the plan names it', async () => {
@@ -74,6 +74,7 @@ it.each([
 
 it('names the broken pod for which the budget of a blocked drain waits', async () => {
   const [end] = await play({
+    spec: EVICTS_FIRST,
     nodes: 2,
     apps: [{ name: 'web', replicas: 2, apart: true, budget: true }],
     life: [{ what: 'broken place', on: 'w-2', at: -1000 }],

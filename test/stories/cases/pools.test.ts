@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import type { Story } from '../story.js'
 
 const INIT = { slowStart: true, drain: { startFirst: 'auto' } }
@@ -67,7 +67,7 @@ describe('small pools', () => {
   it('cordon a first node that starts no pod', async () => {
     const apps = [{ name: 'web', on: ['w-2', 'w-2', 'w-3', 'w-3'], budget: true }] as const
 
-    const ends = await play({ pools: [1, 2], apps, bad: { symptom: 'stuck' } })
+    const ends = await play({ spec: NO_TEST_POD, pools: [1, 2], apps, bad: { symptom: 'stuck' } })
 
     expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy', cordoned: ['w-1'] }])
   })

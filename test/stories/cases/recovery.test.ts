@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { EVICTS_FIRST, play } from '../case.js'
 import type { App, Story } from '../story.js'
 import { saying, UNHEALTHY } from './words.js'
 
@@ -28,7 +28,12 @@ it.each<[string, object]>([
   ['turns the check off', { recovery: 'ignore' }],
   ['skips the workload', { skip: [{ matchLabels: { app: 'web' } }] }],
 ])('finishes beside a broken workload if the spec %s', async (_, workloads) => {
-  const story: Story = { nodes: 1, apps: [{ name: 'web' }], bad: { symptom: 'unready' }, spec: { workloads } }
+  const story: Story = {
+    nodes: 1,
+    apps: [{ name: 'web' }],
+    bad: { symptom: 'unready' },
+    spec: { workloads, ...EVICTS_FIRST },
+  }
 
   expect(await play(story)).toMatchObject([{ type: 'done', said: '', ready: { web: 0 } }])
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import { DNS } from '../draw-test-pod.js'
 import type { App, Run, Story } from '../story.js'
 
@@ -59,7 +59,7 @@ it('does not clear a failure with --skip-node for the node that has taken the po
 
 it.each([150, 180])('cures a store that crashes after %i s with a corrected size', async (symptom) => {
   const store: App = { name: 'store', kind: 'StatefulSet', on: ['w-1', 'w-2', 'w-3'], budget: true, quorum: true }
-  const spec = { slowStart: true, drain: { startFirst: 'auto' } }
+  const spec = NO_TEST_POD
   const bad = { app: 'store', symptom, size: 'large' }
 
   const [, end] = await play({ nodes: 4, apps: [store, WEB], bad, spec, runs: [{}, { size: 'huge' }] })

@@ -36,7 +36,7 @@ const ENDS: [string, Story][] = [
   ['crash-still-down', { ...SHOP, apps: [WEB, { ...DB, pinnedTo: 'w-2' }], bad: CRASH }],
   ['broken-network', { ...NETWORK, apps: [WEB, DNS, { name: 'ingress', kind: 'DaemonSet' }] }],
   ['second-stop', { ...NETWORK, apps: [WEB, DNS, { ...DB, on: ['w-1'], pinnedTo: 'w-1' }], runs: [{}, {}] }],
-  ['dead-machine', { ...SHOP, life: [{ what: 'node dies', on: 'w-3', after: 'w-3 stops', at: 56 }] }],
+  ['dead-machine', { ...SHOP, life: [{ what: 'node dies', on: 'w-3', after: 'w-3 returns', at: 1 }] }],
   ['bad-patch', { ...SHOP, bad: { ...CRASH, size: PATCHED }, spec: { machines: HOSTS, pools: {}, task: 'patch' } }],
 ]
 

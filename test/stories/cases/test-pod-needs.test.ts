@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import { DNS } from '../draw-test-pod.js'
 import type { App, Network, Story } from '../story.js'
 
@@ -34,7 +34,7 @@ describe("the nodes' resolver on a local volume", () => {
   })
 
   it('is soon back on the last node without the test pod', async () => {
-    const [end] = await play({ ...on('w-3'), spec: {} })
+    const [end] = await play({ ...on('w-3'), spec: NO_TEST_POD })
 
     expect(end).toMatchObject(DONE)
     expect(end?.downSeconds.pihole).toBeLessThan(90)
@@ -108,10 +108,12 @@ describe('a webhook for new pods', () => {
 describe('a policy that refuses the test pod', () => {
   const story: Story = { apps: [WEB, DNS], spec }
 
-  it.each<[string, Partial<Story>]>([
-    ['a control node, if it did so before', { control: 1, network: { policy: 'from the start' } }],
-    ['a worker node', { network: { policy: 'after the first stop' } }],
-  ])('does not stop %s', async (_, more) => {
-    expect(await play({ ...story, ...more })).toMatchObject([{ ...DONE, result: { testPod: { tested: 0 } } }])
+  it.each([
+    ['from the start', 'SettingsRefused', []],
+    ['after the first stop', 'PreflightFailed', ['w-1']],
+  ] as const)('%s ends the rollout before the next machine changes', async (policy, type, changed) => {
+    const said = expect.stringMatching(/unknown registry.*set verify.testPod to false/s)
+
+    expect(await play({ ...story, network: { policy } })).toMatchObject([{ type, changed, cordoned: [], said }])
   })
 })

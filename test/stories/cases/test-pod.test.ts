@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
 import { EXIT } from '../../../src/cli/output/exit-codes.js'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import { DNS } from '../draw-test-pod.js'
 import type { Story } from '../story.js'
 
@@ -111,7 +111,7 @@ describe('a broken node', () => {
 
   it.each([
     [{ testPod: {}, mayLose: ['test-pod/dns', 'test-pod/pod'] }, /verify.mayLose says so/],
-    [{}, /did not test w-1, because the spec no longer has verify.testPod/],
+    [{ testPod: false }, /did not test w-1, because verify.testPod is now false/],
   ])('returns with %j, and the result says so', async (verify, words) => {
     const [stop, retry] = await play({ ...CUT_OFF, network: { isBlind: true }, runs: [{}, { spec: { verify } }] })
 
@@ -137,8 +137,6 @@ describe('a good change', () => {
     ['DNS pods without metrics', { network: { denies: ['mtu'] } }, 3, /^$/],
     ['metrics that a new policy closes', { nodes: 4, network: { failsAfterFirstStop: ['mtu'] } }, 4, /also fails on/],
     ['full nodes', { network: { hasFullNodes: true } }, 3, /^$/],
-    ['an air gap', { network: { image: 'refused' } }, 0, /cannot be pulled \(verify.testPod.image\)/],
-    ['an air gap that drops packets', { network: { image: 'hangs' } }, 0, /did not run before the change/],
     [
       'an image that only old disks have',
       { network: { image: 'only on old disks' } },
@@ -155,17 +153,25 @@ describe('a good change', () => {
     expect(end?.result?.testPod?.gaps.map(({ why }) => why).join()).toMatch(gaps)
   })
 
-  it('waits for a hanging pull only on the first nodes', async () => {
-    const [off] = await play({ apps: ON.apps, nodes: 7 })
-    const [on] = await play({ ...ON, nodes: 7, network: { image: 'hangs' } })
+  it.each(['refused', 'hangs'] as const)(
+    'changes no machine in an air gap (%s), unless the test is off',
+    async (image) => {
+      const [stop, retry] = await play({ ...ON, network: { image }, runs: [{}, { spec: NO_TEST_POD }] })
 
-    expect((on?.seconds ?? 0) - (off?.seconds ?? 0)).toBeLessThan(90)
-  })
+      expect(stop).toMatchObject({ type: 'PreflightFailed', stopped: [], cordoned: [], testPods: 0 })
+      expect([stop?.said, retry?.type]).toEqual([
+        expect.stringMatching(/set verify.testPod.image.*testPod to false/s),
+        'done',
+      ])
+    },
+  )
 
   it.each(['cancel now', 'worker dies'] as const)('leaves no test pod after "%s"', async (what) => {
     const ends = await play({ ...ON, network: { image: 'hangs' }, life: [{ what, after: 'w-1 is cordoned', at: 1 }] })
 
-    expect(ends).toMatchObject([{ type: what === 'cancel now' ? 'cancelled' : 'done', testPods: 0, cordoned: [] }])
+    expect(ends).toMatchObject([
+      { type: what === 'cancel now' ? 'cancelled' : 'PreflightFailed', testPods: 0, cordoned: [] },
+    ])
   })
 })
 
@@ -182,13 +188,13 @@ describe('the plan', () => {
   })
 
   it.each([
-    ['says that a policy refuses the test pod', { policy: 'from the start' }, ['testPodRefused'], 0],
-    ['announces a test pod that is admitted', {}, ['testPod'], 3],
-  ] as const)('%s', async (_, network, codes, tested) => {
+    ['says that a policy refuses the test pod', { policy: 'from the start' }, ['testPodRefused'], 'SettingsRefused'],
+    ['announces a test pod that is admitted', {}, ['testPod'], 'done'],
+  ] as const)('%s', async (_, network, codes, type) => {
     const [end] = await play({ ...ON, network, runs: [{ plansFirst: true }] })
     const findings = end?.planBefore?.findings?.filter(({ subject }) => subject === 'verify.testPod')
 
     expect(findings?.map(({ code }) => code)).toEqual(codes)
-    expect(end).toMatchObject({ type: 'done', testPods: 0, result: { testPod: { tested } } })
+    expect(end).toMatchObject({ type, testPods: 0 })
   })
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { NO_TEST_POD, play } from '../case.js'
 import type { App } from '../story.js'
 import { saying } from './words.js'
 
@@ -13,7 +13,7 @@ it('says that no pod has proven a pool that runs only a DaemonSet', async () => 
 it.each<App>([AGENT, { name: 'web', on: ['w-2'] }])(
   'says that once after a trial whose node has stayed empty, and keeps the change open: $name',
   async (app) => {
-    const [end] = await play({ nodes: 2, apps: [app], bad: { symptom: 'stuck' }, spec: { limit: 1 } })
+    const [end] = await play({ nodes: 2, apps: [app], bad: { symptom: 'stuck' }, spec: { limit: 1, ...NO_TEST_POD } })
 
     expect(end).toMatchObject({ type: 'done', said: saying(UNPROVEN), result: { openChanges: [{ pool: 'worker' }] } })
     expect(end?.said.match(/pool worker/g)).toHaveLength(1)

@@ -61,7 +61,10 @@ it('waits only once for a node that dies under a writer', async () => {
 it.each<[string, Story, string]>([
   [
     'needs its node, which a cancel returns at once',
-    { apps: [{ ...WIKI, pinnedTo: 'w-1' }], spec: { drain: { gracePeriod: '60s' } } },
+    {
+      apps: [{ ...WIKI, pinnedTo: 'w-1' }],
+      spec: { drain: { gracePeriod: '60s' }, acceptDataLoss: { workloads: ['default/wiki'] } },
+    },
     'twoWriters',
   ],
   [
@@ -85,7 +88,7 @@ it.each<[string, Story, string]>([
 })
 
 it('counts two writers after a plain eviction as damage', async () => {
-  const played = play({ apps: [WIKI], spec: { drain: { gracePeriod: '26s' } } })
+  const played = play({ apps: [WIKI], spec: { drain: { gracePeriod: '26s' }, acceptDataLoss: { workloads: ['*/*'] } } })
 
   await expect(played).rejects.toMatchObject({ actual: [{ kind: 'damage' }] })
 })

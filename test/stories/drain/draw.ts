@@ -22,13 +22,17 @@ interface Stage extends Dice {
 
 type Trouble = Partial<Omit<DrainStory, 'steps'>>
 
-export function drainStoryOf(seed: number, number: number): DrainStory {
+export type DrainKind = 'moves' | 'drains'
+
+export function drainStoryOf(seed: number, number: number, only?: DrainKind): DrainStory {
   const dice = diceOf(seed, number, OF_DRAINS)
-  const nodes = dice.pick(3, 3, 4, 5, 6)
+  const movesPool = only === undefined ? dice.chance(SHARE_OF_MOVES) : only === 'moves'
+  const isRack = !movesPool && dice.chance(0.5)
+  const nodes = isRack ? dice.pick(12, 16, 24) : dice.pick(3, 3, 4, 5, 6)
   const apps = appsOf(dice, nodes)
   const pods = apps.reduce((sum, { kind, replicas = 1 }) => sum + (kind === 'DaemonSet' ? 0 : replicas), 0)
   const stage = { ...dice, nodes, apps, share: Math.ceil(pods / nodes) }
-  return JSON.parse(JSON.stringify(dice.chance(SHARE_OF_MOVES) ? moveOf(stage) : maintenanceOf(stage)))
+  return JSON.parse(JSON.stringify(movesPool ? moveOf(stage) : maintenanceOf(stage)))
 }
 
 function appsOf({ pick, chance }: Dice, nodes: number): App[] {
@@ -106,6 +110,11 @@ function faultOfPool({ pick, chance, apps, nodes }: Stage, oneNode: string): Tro
       apps: [{ ...web, uses: { app: 'db', symptom: pick('crash', 'unready') } }],
     },
     pick<Trouble>(
+      { cronJobs: [{ name: 'report', every: pick(60, 300, 3_600) }], bad: { app: 'report', symptom: 'crash' } },
+      { apps: [{ name: 'files', volume: 'ReadWriteOnce' }], bad: { symptom: 'no disks', on } },
+      { apps: [{ name: 'spread', replicas: nodes + 2, spread: 'host' }] },
+    ),
+    pick<Trouble>(
       { apps: [{ name: 'legacy', replicas: pick(0, 1), pool: 'old' }] },
       { apps: [{ name: 'driver', kind: 'DaemonSet', pool: 'old' }] },
       { cronJobs: [{ name: 'backup', pool: 'old' }], forbidden: chance(0.3) && ['cronjobs'] },
@@ -128,6 +137,10 @@ function falseAlarm(stage: Stage, added: number): Trouble {
     { life: [eventOf(stage, at)] },
     { life: [{ what: 'registry fails', at: below(nodes * SECONDS_PER_NODE), lasts: pick(40, 40, 180) }] },
     { apps: [{ ...victim, crashesFor: victim.kind === 'DaemonSet' ? 180 : pick(20, 20, 60) }] },
+    pick<Trouble>(
+      { cronJobs: [{ name: 'mail', every: 120, failsEvery: pick(undefined, 2) }] },
+      { apps: [{ name: 'even', replicas: nodes, spread: 'host', honorsTaints: true }] },
+    ),
     { apps: [{ name: 'metrics', volume: 'ReadWriteOnce', start: 480 }] },
     { life: [{ what: 'node is replaced', on: `w-${1 + below(nodes)}`, at: -5, lasts: pick(30, 90) }] },
     { life: added > 1 ? [{ what: 'node vanishes', on: 'n-1', at }] : [] },
@@ -149,7 +162,8 @@ function eventOf({ pick, apps }: Stage, at: number): LifeEvent {
 
 function maintenanceOf(stage: Stage): DrainStory {
   const { pick, chance, below, nodes, apps, share } = stage
-  const names = nodes > 3 && chance(0.4) ? ['w-1', 'w-2'] : ['w-1']
+  const count = nodes > 6 ? pick(nodes / 4, nodes / 2) : 1 + Number(nodes > 3 && Boolean(chance(0.4)))
+  const names = Array.from({ length: count }, (_, at) => `w-${at + 1}`)
   const isFull = chance(0.25)
   const option = isFull && pick<Asked>({}, { acceptPending: true }, { autoscaler: true })
   const usual = {
@@ -165,6 +179,10 @@ function maintenanceOf(stage: Stage): DrainStory {
       { life: [eventOf(stage, below(SECONDS_PER_NODE) - 20)] },
       { life: [eventOf(stage, below(SECONDS_PER_NODE) - 20)] },
       { life: [{ what: 'registry fails', lasts: pick(40, 180) }] },
+      {
+        added: newPool(1),
+        bad: { app: pick(...apps.slice(0, 4)).name, symptom: pick<BadChange['symptom']>('crash', 'no image', 10) },
+      },
       { apps: [{ name: 'local', pinnedTo: 'w-1' }] },
       { apps: [{ name: 'lost', on: ['w-1'], hasLostImage: true }] },
       { life: [{ what: 'cordon', on: pick('w-1', 'w-3'), at: -60 }] },

@@ -12,12 +12,13 @@ import { censusOf } from '../judge/census.js'
 import { judgeDrain } from '../judge/judge-drain.js'
 import { nodeStatesOf } from '../judge/node-states.js'
 import { Witness } from '../judge/witness.js'
-import { specOf, TARGET } from '../spec.js'
+import { acceptanceOf, orIncomplete, specOf, TARGET, typeOf } from '../spec.js'
 import { later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.js'
 import { asPayload, Execution, type StoryWorker } from '../virtual/execution.js'
 import { CancellationScope } from '../virtual/sdk.js'
 import { startWorker } from '../worker/worker.js'
 import { applicationsOn, runClusterAutoscaler } from '../world/autoscalers.js'
+import { runCronJob } from '../world/cron-jobs.js'
 import { kubectl } from '../world/kubectl.js'
 import { type Controls, scheduleLife } from '../world/life.js'
 import type { Machine } from '../world/machine.js'
@@ -79,11 +80,7 @@ class User implements Controls {
   async #build(): Promise<void> {
     const [world, { added = [], addedBefore = 60, autoscaler, cronJobs = [] }] = [this.#world, this.#story]
     await world.build()
-    for (const { name, pool, image = name } of cronJobs) {
-      const template = { spec: { containers: [{ name, image }], nodeSelector: pool && { pool } } }
-      const body = { metadata: { name }, spec: { jobTemplate: { spec: { template } } } }
-      await world.api.call('POST', '/apis/batch/v1/namespaces/default/cronjobs', body)
-    }
+    for (const one of cronJobs) await runCronJob(world, one)
     const join = (): void => {
       for (const [at, joining] of added.entries()) world.join(`n-${at + 1}`, joining)
     }
@@ -133,9 +130,11 @@ class User implements Controls {
       : specOf(this.#world.story, { spec: { pools, ...job.spec } }, undefined)
   }
 
-  #selectedBy({ names, selector }: Asked = {}): Machine[] {
+  #selectedBy({ names, selector, to }: Asked = {}): Machine[] {
     return [...this.#world.machines.values()].filter(
-      ({ name, pool }) => names?.includes(name) ?? selector === `pool=${pool}`,
+      ({ name, pool }) =>
+        names?.includes(name) ??
+        (to !== `pool=${pool}` && [`pool=${pool}`, 'kubernetes.io/os=linux'].includes(selector ?? '')),
     )
   }
 
@@ -166,9 +165,13 @@ class User implements Controls {
     const memo = job.do === 'drain' ? { command: [...commandOf(job.asked), '--file', 'SPEC'] } : undefined
     this.#isInJob = true
     try {
-      const result = await this.#call(currentRollout, spec, memo)
-      const doubts = result.outcome === 'done' ? result.drain?.doubts?.map(({ code }) => code) : undefined
-      return { type: result.outcome, said: result.warnings.join('\n'), result, doubts, remedies: [] }
+      const result = await this.#call(
+        (one) => orIncomplete(currentRollout(one)),
+        { ...acceptanceOf(this.#world.story), ...spec },
+        memo,
+      )
+      const doubts = typeOf(result) === 'done' ? result.drain?.doubts?.map(({ code }) => code) : undefined
+      return { type: typeOf(result), said: result.warnings.join('\n'), result, doubts, remedies: [] }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)

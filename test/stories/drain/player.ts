@@ -4,9 +4,9 @@ import type { DrainEnd, DrainStory, PlayedDrains } from './story.js'
 
 /** Plays stories of drains in a thread of their own. */
 export class DrainPlayer extends VirtualThread<DrainStory, PlayedDrains> {
-  /** `edit` changes the bundled code, to try another rule. */
-  constructor(edit?: (code: string) => string) {
-    super({ entry: new URL('thread.ts', import.meta.url), longestMs: 120_000, edit })
+  /** `edit` changes the bundled code, to try another rule. `source` comes from `sourceOf`. */
+  constructor(edit?: (code: string) => string, source?: string) {
+    super({ entry: new URL('thread.ts', import.meta.url), longestMs: 120_000, edit, source })
   }
 }
 

@@ -6,11 +6,11 @@ const [SEED, COUNT] = [1, 100]
 /** Lower a count if a change improves it. A change that raises one must show a greater gain on more stories. */
 const MOST = {
   moves_unexplained: 0,
-  moves_false_all_clears: 1,
+  moves_false_all_clears: 0,
   moves_needless_stops: 2,
   moves_limits_broken: 0,
   drains_unexplained: 0,
-  drains_needless_stops: 0,
+  drains_needless_stops: 1,
   drains_limits_broken: 0,
 }
 

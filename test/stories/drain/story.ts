@@ -5,6 +5,7 @@ import type { RolloutResult } from '../../../src/api/results.js'
 import type { Remedy } from '../../../src/core/findings/remedy.js'
 import type { Story, Wrong } from '../story.js'
 import type { Autoscaler } from '../world/autoscalers.js'
+import type { CronJob } from '../world/cron-jobs.js'
 import type { Joining } from '../world/machine.js'
 
 type Shared = 'nodes' | 'control' | 'room' | 'zones' | 'apps' | 'forbidden' | 'network' | 'bad' | 'life'
@@ -16,8 +17,7 @@ export interface DrainStory extends Pick<Story, Shared | 'hasNoControl' | 'isExa
   /** They join so long before the first step. Default: 60. */
   readonly addedBefore?: number | undefined
   readonly autoscaler?: Autoscaler | undefined
-  /** They never run. */
-  readonly cronJobs?: readonly { readonly name: string; readonly pool?: string; readonly image?: string }[] | undefined
+  readonly cronJobs?: readonly CronJob[] | undefined
   readonly steps: readonly DrainStep[]
 }
 
@@ -28,6 +28,7 @@ export interface Asked {
   readonly soak?: string | undefined
   readonly autoscaler?: true | undefined
   readonly acceptPending?: true | undefined
+  readonly ignore?: readonly string[]
 }
 
 export type DrainStep = (
@@ -106,4 +107,8 @@ export function commandOf({ names = [], selector, to, soak, autoscaler, acceptPe
     ...(autoscaler ? ['--autoscaler'] : []),
     ...(acceptPending ? ['--accept-pending'] : []),
   ]
+}
+
+export function isMove({ steps }: DrainStory): boolean {
+  return steps.some((step) => step.do === 'drain' && step.asked.to !== undefined)
 }

@@ -3,11 +3,13 @@
 import type { Asked, DrainEnd, DrainStory, DrainWrong, NodeStates } from '../drain/story.js'
 import type { RunningApp } from '../world/app.js'
 import { applicationsOn } from '../world/autoscalers.js'
+import type { RunningPod } from '../world/kubelets.js'
 import type { Machine } from '../world/machine.js'
 import type { World } from '../world/world.js'
 import { type Count, censusOf } from './census.js'
 import { unnamedOutages } from './judge.js'
 import { causeOfStop } from './limits.js'
+import { isRightRefusal } from './refusals.js'
 import { misreportedOutages } from './reported-outages.js'
 import { lossesWithout } from './without-nodes.js'
 import type { Witness } from './witness.js'
@@ -48,7 +50,8 @@ async function judgeEnd(ended: Case): Promise<Judged> {
   const { type, doubts, asked, world, story, selected } = ended
   const isAllClear = doubts?.length === 0
   if (type === 'cancelled') return right('cancelled')
-  if (type === 'done' && asked.to === undefined) return judgeMaintenance(ended)
+  if (type !== 'done' && isRightRefusal(ended.said, world)) return right('refused for safety')
+  if (type === 'done' && (asked.to === undefined || selected.length === 0)) return judgeMaintenance(ended)
   if (!isAllClear && world.faults.hasChangeShown) return right(doubts ? 'doubt of a bad pool' : 'stop at a bad pool')
   if (!isAllClear && selected.some(({ joining }) => joining?.pool === 'old')) return right('stop at a growing old pool')
   if (story.hasNoControl) return right('without a control')
@@ -57,7 +60,9 @@ async function judgeEnd(ended: Case): Promise<Judged> {
   const tied = story.apps
     .filter(({ pinnedTo }) => pinnedTo && asked.to === undefined)
     .map(({ name }) => `${name} has no node`)
-  const losses = (await lossesWithout(world, selected, story)).filter(({ what }) => !tied.includes(what))
+  const losses = (await lossesWithout(world, selected, story, asked.to !== undefined)).filter(
+    ({ what }) => !tied.includes(what),
+  )
   if (isAllClear) {
     if (losses.length === 0) return right('all-clear')
     const cause = losses.some(({ hasShown }) => hasShown) ? undefined : 'late crash'
@@ -82,10 +87,11 @@ function needlessStop({ world, said, before }: Case): DrainWrong {
 /** A moved pod must run, or the result must name its workload. */
 function judgeMaintenance({ world, moves, result }: Case): Judged {
   const named = [...(result?.drain?.waiting ?? []), ...(result?.lostPods ?? []).map(({ workload }) => workload)]
+  const fails = ({ lacksImage, failedAt }: RunningPod): boolean => lacksImage || failedAt.change !== undefined
   const lacksPod = ({ name, pending, pods, sizes, versions }: RunningApp): boolean =>
     moves.some(({ app }) => app === name) &&
     !named.some((id) => id.endsWith(`/${name}`)) &&
-    ((pending.length > 0 && sizes.length + versions.length === 2) || pods.some(({ lacksImage }) => lacksImage))
+    ((pending.length > 0 && sizes.length + versions.length === 2) || pods.some(fails))
   const lacking = [...world.apps.values()].filter(lacksPod)
   const wrongs = lacking.map(({ name }) => ({ kind: 'false_done', what: `a pod of ${name} does not run` }) as const)
   return { verdict: wrongs.length > 0 ? 'false done' : 'drained', wrongs }
@@ -104,7 +110,8 @@ function leftovers(ended: Case): string[] {
       has('cordoned', atStart) || machine.isCordonedByHand || (isSelected && (isDone || (!isMove && !hasPods)))
     const isWayBack = isSelected && isMove && doubts?.length !== 0
     // After a stop, a soft taint keeps the pods that have moved back away from the new nodes.
-    const isAvoided = isMove && !isDone && machine.isChanged && !has('protected')
+    const isAvoided =
+      !isDone && !has('protected') && ((isMove && machine.isChanged) || world.faults.shownOn.has(machine))
     const mayBeMarked = isWayBack || isAvoided || has('marked', atStart) || machine.joining?.pool === 'old'
     const faults = [
       isDone && isSelected && !doubts?.length && (hasPods || !has('cordoned')) && 'is not empty and cordoned',

@@ -33,7 +33,10 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   if (broken.some((pod) => pod.app?.faultOfVersion(pod) !== undefined)) return 'bad deploy'
   // The return of a detached pod removes its failing successor.
   const hadBrokenSuccessor = ({ app }: Count): boolean => app.place !== undefined && app.hasShownOwnFault
-  if (broken.length > 0 || named.some(hadBrokenSuccessor)) return 'fault beside the change'
+  const hasFlappingServer = ({ app }: Count): boolean =>
+    app.given.uses?.symptom === 'unready' && world.faults.shownBeside.has(app.given.uses.app)
+  if (broken.length > 0 || named.some(hadBrokenSuccessor) || named.some(hasFlappingServer))
+    return 'fault beside the change'
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
   const hasLackedServer = ({ given, hasShownOwnFault }: RunningApp) => given.uses ?? hasShownOwnFault
   if (named.some(({ app }) => hasLackedServer(app) && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
@@ -68,6 +71,9 @@ export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolea
   const failing = app.pods.filter((pod) => !pod.isServing && world.faults.of(pod) !== null)
   if (isUndo && failing.some((pod) => world.faults.of(pod)?.by === 'change')) return 'undo of an outage'
   if (failing.length > 0 && (app.hasShownOwnFault || app.lackedPodAtStart)) return 'hidden by other damage'
+  const isInBackOff = ({ isServing, container }: RunningPod): boolean =>
+    !isServing && container.report().restartCount > 1
+  if (app.lackedPodAtStart && app.given.uses && app.pods.some(isInBackOff)) return 'hidden by other damage'
   return failing.some((pod) => failingSeconds(pod) >= PATIENCE_SECONDS) ? 'lasting failure' : undefined
 }
 

@@ -17,7 +17,7 @@ export const STATED_LIMITS = {
   'sealed pod': 'A sealed pod does not count as working',
   'broken webhook': 'While such a webhook is down, the drain waits',
   'slow start': 'A start that takes longer than `workloads.timeout` can stop a good change',
-  'empty canary': 'if the canary had pods at the failure, it needs pods again',
+  'empty canary': 'If the canary had pods at the failure of a soak, it needs pods again',
   'untested repair': 'Otherwise the retry fails, also after a real repair',
 } as const
 

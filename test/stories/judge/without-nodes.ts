@@ -20,7 +20,12 @@ export interface Loss {
 }
 
 /** Drains the nodes with plain evictions, and deletes them. Returns what fails because of that, or of the new nodes. */
-export async function lossesWithout(world: World, nodes: readonly Machine[], story: DrainStory): Promise<Loss[]> {
+export async function lossesWithout(
+  world: World,
+  nodes: readonly Machine[],
+  story: DrainStory,
+  isMove: boolean,
+): Promise<Loss[]> {
   const { faults, apps, machines } = world
   const { hasChangeShown } = faults
   const hasShown = (app: RunningApp): boolean => app.pods.some(({ failedAt }) => failedAt.change !== undefined)
@@ -38,6 +43,9 @@ export async function lossesWithout(world: World, nodes: readonly Machine[], sto
     await sleep(EVICTIONS.pauseMs)
   }
   const blocked = holding()
+  const isSpread = ({ given }: RunningApp): boolean => given.spread !== undefined
+  if ([...apps.values()].some(isSpread)) await sleep(SETTLE_MS)
+  const heldBySpread = [...apps.values()].filter((app) => isSpread(app) && app.pending.length > 0)
   for (const node of nodes) node.delete()
   await sleep(SETTLE_MS)
 
@@ -49,9 +57,12 @@ export async function lossesWithout(world: World, nodes: readonly Machine[], sto
   const shown = (what: string): Loss => ({ what, hasShown: true })
   return [
     ...broken.map(({ name }) => shown(`the new node ${name} is broken`)),
-    ...(story.added && pools.includes('old') ? [shown('the old pool has grown again')] : []),
+    ...(isMove && pools.includes('old') ? [shown('the old pool has grown again')] : []),
+    ...(story.cronJobs ?? [])
+      .filter(({ name }) => [...machines.values()].every((one) => faults.breaksJob(name, one)))
+      .map(({ name }) => ({ what: `the job ${name} fails on the new nodes`, hasShown: hasChangeShown })),
     ...blocked.map(({ name }) => shown(`no eviction empties ${name}`)),
-    ...[...homeless, ...waiting].map(({ name }) => shown(`${name} has no node`)),
+    ...[...homeless, ...heldBySpread, ...waiting].map(({ name }) => shown(`${name} has no node`)),
     ...[...apps.values()].filter(lacksImage).map(({ name }) => shown(`${name} has no image`)),
     ...[...apps.values()].filter(isHurt).map((app) => ({
       what: `${app.name} fails on the new nodes`,

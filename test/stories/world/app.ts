@@ -154,6 +154,7 @@ export class RunningApp {
       nodeSelector: pinnedTo ? { [HOST]: pinnedTo } : pool && { pool },
       affinity: affinityOf(this.given),
       tolerations: tolerationsOf(this.given),
+      topologySpreadConstraints: spreadOf(this.given),
       priorityClassName: isCritical && 'system-node-critical',
       volumes: source ? [{ name: 'data', ...source }] : await this.#claims(),
     }
@@ -209,4 +210,11 @@ function affinityOf({ name, onlyOn, prefers, apart }: App): object | undefined {
     },
     podAntiAffinity: apart && { requiredDuringSchedulingIgnoredDuringExecution: [siblings] },
   }
+}
+
+function spreadOf({ name, spread, honorsTaints }: App): object[] | undefined {
+  const rule = { maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', labelSelector: { matchLabels: { app: name } } }
+  return (
+    spread && [{ ...rule, topologyKey: spread === 'host' ? HOST : ZONE, nodeTaintsPolicy: honorsTaints && 'Honor' }]
+  )
 }

@@ -42,6 +42,16 @@ export function runClusterAutoscaler(world: World, { grows, most = 12, deletesAf
     const count = Math.min(Math.ceil(waiting.length / world.room), most - added)
     if (count <= 0 || seconds() < busyUntil) return
     busyUntil = seconds() + VM_SECONDS + JOIN_SECONDS + SCAN_MS / 1000
+    for (const { metadata } of new Set(waiting.flatMap(({ pending }) => pending))) {
+      const { name, namespace, uid } = metadata
+      const event = {
+        involvedObject: { kind: 'Pod', name, namespace, uid },
+        type: 'Normal',
+        reason: 'TriggeredScaleUp',
+      }
+      const path = `/api/v1/namespaces/${namespace}/events/${uid}.up`
+      void world.api.call('PUT', path, { ...event, metadata: { name: `${uid}.up` } })
+    }
     const zone = waiting.find(({ given }) => given.zone !== undefined)?.given.zone
     const names = Array.from({ length: count }, () => `a-${50 + ++added}`)
     later(() => {

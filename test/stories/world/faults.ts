@@ -19,6 +19,8 @@ export class Faults {
   hasChangeShown = false
   /** The apps that have shown a fault which the change has not caused, also a passing one. */
   readonly shownBeside = new Set<string>()
+  /** The nodes on which a pod has shown any fault. */
+  readonly shownOn = new Set<Machine>()
   registryFailsUntil = 0
   #bad: BadChange | undefined
   readonly #world: World
@@ -76,6 +78,11 @@ export class Faults {
   /** True if the change gives this whole node that fault. */
   hits(machine: Machine, symptom: BadChange['symptom']): boolean {
     return this.#bad?.symptom === symptom && this.#bad.app === undefined && this.#isBad(machine)
+  }
+
+  /** True if the change breaks the runs of this CronJob on this node. */
+  breaksJob(name: string, machine: Machine): boolean {
+    return this.#bad?.app === name && this.#isBad(machine)
   }
 
   /** Like `hits`, for a test pod that meets the fault. */
@@ -140,6 +147,7 @@ export class Faults {
     if (bad === undefined || app === undefined) return undefined
     const isBad = (one: Machine): boolean => this.#isBad(one)
     if (bad.symptom === 'no pulls' || bad.symptom === 'no resolver' || bad.symptom === 'small packets') return undefined
+    if (bad.symptom === 'no disks') return app.given.volume && isBad(machine) ? 'stuck' : undefined
     if (bad.symptom === 'fails clients') {
       const { uses } = app.given
       const isServedBadly = uses?.app === bad.app && this.#world.app(bad.app).pods.some((one) => isBad(one.machine))

@@ -12,6 +12,7 @@ import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js
 import type { Symptom } from '../story.js'
 import { cancel, later, seconds } from '../virtual/clock.js'
 import type { RunningApp } from './app.js'
+import { isOfJob } from './cron-jobs.js'
 import type { Fault } from './faults.js'
 import type { Machine } from './machine.js'
 import type { World } from './world.js'
@@ -35,7 +36,7 @@ export class Kubelets {
 
   constructor(world: World) {
     world.store.subscribe(({ resource, object, deleted }) => {
-      if (resource !== PODS || !(object as Pod).spec.nodeName || isTestPod(object)) return
+      if (resource !== PODS || !(object as Pod).spec.nodeName || isTestPod(object) || isOfJob(object)) return
       const { uid } = object.metadata
       const pod = this.#pods.get(uid) ?? new RunningPod(world, object as Pod)
       pod.see(object as Pod, deleted)
@@ -190,7 +191,8 @@ export class RunningPod {
     const isStuck = fault?.symptom === 'stuck'
     if (isStuck) this.#show(fault)
     if (this.#failsPull) return
-    const attachError = this.app?.given.attachError
+    const lacksDisks = isStuck && this.#world.faults.hits(this.machine, 'no disks')
+    const attachError = lacksDisks ? 'rpc error: code = InvalidArgument' : this.app?.given.attachError
     if (attachError) this.#warn('FailedAttachVolume', `AttachVolume.Attach failed for volume "data" : ${attachError}`)
     else if (isStuck) this.#warn('FailedCreatePodSandBox', 'Failed to create pod sandbox: failed to setup network')
     // A slow mount also has this event (longhorn/longhorn#1221).
@@ -261,6 +263,7 @@ export class RunningPod {
 
   #show({ by }: Fault): void {
     this.failedAt[by] ??= seconds()
+    this.#world.faults.shownOn.add(this.machine)
     if (by === 'life' && this.app && this.#world.hasBegun) this.#world.faults.shownBeside.add(this.app.name)
     if (by === 'change') this.#world.faults.hasChangeShown = true
     else if (this.app && this.#world.faults.lastingOf(this)) this.app.hasShownOwnFault = true

@@ -19,6 +19,8 @@ interface Memory {
   readonly isUnfinished: boolean
   /** The size of the root disks that a spec has asked for, until its undo. */
   readonly disk?: number | undefined
+  /** The ids of the machines that a person has resized after the last change. An undo can leave them out. */
+  readonly byHand?: readonly (string | undefined)[]
 }
 
 /** Returns each broken promise. */
@@ -41,6 +43,8 @@ export function faultsBySteps({ steps, bad }: Year, all: readonly After[]): stri
 
 function remembered(memory: Memory, step: Step, before: After, after: After): Memory {
   if (step.do === 'undo') return { ...memory, pools: undefined, isUnfinished: false, disk: undefined }
+  if (step.do === 'resize by hand')
+    return { ...memory, byHand: [...(memory.byHand ?? []), after.machines[step.node]?.id] }
   if (!appliesSpec(step) || after.type === 'SettingsRefused') return memory
   const { pools, limit } = after.spec ?? {}
   const disk = step.do === 'grow disks' ? step.to : memory.disk
@@ -59,7 +63,15 @@ function remembered(memory: Memory, step: Step, before: After, after: After): Me
   const continues = memory.isUnfinished || catchesUp
   const wayBack = memory.isUnfinished ? { ...taken, ...memory.wayBack } : { ...(catchesUp && memory.wayBack), ...taken }
   const changedPools = [...(continues ? memory.changedPools : []), ...own]
-  return { wayBack, mayBeGone: continues && memory.mayBeGone, pools, changedPools, isUnfinished, disk }
+  return {
+    wayBack,
+    mayBeGone: continues && memory.mayBeGone,
+    pools,
+    changedPools,
+    isUnfinished,
+    disk,
+    byHand: continues ? (memory.byHand ?? []) : [],
+  }
 }
 
 function asksTheSame({ select, offering, rootDiskGiB = 0 }: WrittenPool, earlier: WrittenPool | undefined): boolean {
@@ -86,7 +98,8 @@ function faultsOf(step: Step, before: After, after: After, memory: Memory): stri
     const pool = poolOf(spec, name, isControl)
     const asked = appliesSpec(step) ? [pool?.offering ?? old].flat() : [old]
     const wanted = step.do === 'undo' ? (wayBack[id] ?? old) : asked.includes(old) ? old : asked[0]
-    const mayStay = spec.limit !== undefined || (step.do === 'undo' && isUnchanged && mayBeGone)
+    const mayStay =
+      spec.limit !== undefined || (step.do === 'undo' && ((isUnchanged && mayBeGone) || memory.byHand?.includes(id)))
     const isInJob = step.do === 'reboot hosts' || (step.do === 'reboot' && pool !== undefined)
     const isDueForPatch = step.do === 'patch' && !(isControl && spec.only)
     const hasRestarted = after.stopped.includes(name)

@@ -1,10 +1,12 @@
 // Runs in the thread with the virtual clock.
+
 import { ApplicationFailure } from '@temporalio/common'
 import { NODES } from '../../../simulation/kubernetes/kinds/node.js'
 import type { Progress } from '../../../src/core/model/progress.js'
 import { currentRollout } from '../../../src/workflows/cluster-rollout.js'
 import { CLUSTER, type Spec, writtenByInit, writtenForHosts } from '../init.js'
 import { nodeStatesOf } from '../judge/node-states.js'
+import { orIncomplete, typeOf } from '../spec.js'
 import { cancel, later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.js'
 import { asPayload, Execution } from '../virtual/execution.js'
 import { CancellationScope } from '../virtual/sdk.js'
@@ -169,8 +171,8 @@ class Owner {
     this.execution = new Execution(() => worker, this.#world.trace)
     const looks = later(() => this.#look(), LOOK_MS, LOOK_MS)
     try {
-      const { outcome, warnings } = await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec)))
-      return { type: outcome, said: warnings.join('\n'), spec }
+      const result = await CancellationScope.nonCancellable(() => orIncomplete(currentRollout(asPayload(spec))))
+      return { type: typeOf(result), said: result.warnings.join('\n'), spec }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       return { type: error.type ?? '', said: error.message, spec }

@@ -1,3 +1,4 @@
+import type { Client } from '@temporalio/client'
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { DefaultLogger } from '@temporalio/worker'
@@ -6,6 +7,7 @@ import { restoreMachine } from '../../../src/activities/machine/restore-machine.
 import { startMachine } from '../../../src/activities/machine/start-machine.js'
 import { stopMachine } from '../../../src/activities/machine/stop-machine.js'
 import type { NodeJob } from '../../../src/api/activities.js'
+import type { WorkLimit } from '../../../src/api/timing.js'
 import { settingsOfMachine } from '../../../src/core/choice/next-batch.js'
 import { sayHolder } from '../../../src/core/model/holder.js'
 import type { Machine } from '../../../src/core/model/machine.js'
@@ -61,13 +63,18 @@ export const steps: { run: Run } = {
 
 /** Replaces the function `step` of src/workflows/steps.ts. */
 export function stepHere(name: string, _options: unknown, input: unknown): Promise<unknown> {
-  // There is no workflow that could answer the query `admission`.
-  return steps.run(name, { ...(typeof input === 'function' ? input() : input), asksAdmission: undefined })
+  return steps.run(name, typeof input === 'function' ? input() : input)
 }
+
+/** Answers the query `admission` in place of a workflow. */
+const ADMITS = {
+  withAbortSignal: (_signal: AbortSignal, ask: () => unknown) => ask(),
+  workflow: { getHandle: () => ({ query: async () => ({ kind: 'yes' }) }) },
+} as unknown as Client
 
 /** Returns a function that runs a step and retries it as a worker does, but without pauses between the attempts. */
 export function runner(world: World): Run {
-  const known: Record<string, (input: never) => Promise<unknown>> = {
+  const known: Record<string, (input: never, limit: WorkLimit) => Promise<unknown>> = {
     stopMachine: stopMachine(world),
     resizeMachine: resizeMachine(world),
     startMachine: startMachine(world),
@@ -77,14 +84,16 @@ export function runner(world: World): Run {
     const scheduledTimestampMs = Date.now()
     let heartbeatDetails: unknown
     for (let attempt = 1; ; attempt++) {
-      const info = { attempt, heartbeatDetails, scheduledTimestampMs, scheduleToCloseTimeoutMs: BUDGET_MS }
+      const info = { attempt, heartbeatDetails, scheduledTimestampMs }
       // Log only errors, because these tests cause many refused requests.
-      const environment = new MockActivityEnvironment(info, { logger: new DefaultLogger('ERROR') })
+      const environment = new MockActivityEnvironment(info, { logger: new DefaultLogger('ERROR'), client: ADMITS })
       environment.on('heartbeat', (details: unknown) => {
         heartbeatDetails = details
       })
       try {
-        return await environment.run(known[name] as (input: unknown) => Promise<unknown>, input)
+        return await environment.run(known[name] as (...args: unknown[]) => Promise<unknown>, input, {
+          seconds: BUDGET_MS / 1000,
+        })
       } catch (error) {
         const mayRetry = !(error instanceof ApplicationFailure && error.nonRetryable) && attempt < 10
         if (mayRetry) continue

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const CLOUD_WAYS = ['restart', 'replace', 'powerCycle', 'replace without surge', 'reimage'] as const
 export const SSH_WAYS = ['services', 'reboot'] as const
@@ -71,9 +71,9 @@ const NEEDED_RULES: Partial<Record<Fault, ChainPlan['rules']>> = {
 }
 
 /** Returns the same plan for the same seed and number, however many chains run. */
-export function planChain(seed: number, number: number, ways: readonly ChainWay[]): ChainPlan {
+export async function planChain(seed: number, number: number, ways: readonly ChainWay[]): Promise<ChainPlan> {
   // The first values of neighbouring seeds are alike, so take a later one.
-  const plan = fc.sample(CHAIN, { seed: seed * 100_003 + number, numRuns: 3, unbiased: true })[2]
+  const plan = (await fc.sample(fc.noBias(CHAIN), { seed: seed * 100_003 + number, numRuns: 3 }))[2]
   const way = ways[number % ways.length]
   if (plan === undefined || way === undefined) throw new Error(`there is no chain ${number}`)
   const size = plan.life.includes('dead node') ? 4 : plan.size

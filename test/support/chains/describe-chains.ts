@@ -30,7 +30,7 @@ function numbersUpTo(last: number): number[] {
 }
 
 function describeNumbers(numbers: readonly number[], ways: readonly ChainWay[], command: string): void {
-  describeRollout(`chains of rollouts, seed ${SEED}`, { keepsWorker: true, judgesItself: true }, (bed) => {
+  describeRollout(`chains of rollouts, seed ${SEED}`, { keepsWorker: true, judgesItself: true }, async (bed) => {
     let receiver: Receiver
     beforeAll(async () => {
       receiver = await startReceiver()
@@ -38,7 +38,7 @@ function describeNumbers(numbers: readonly number[], ways: readonly ChainWay[], 
     afterAll(() => receiver.close())
 
     for (const number of numbers) {
-      const plan = planChain(SEED, number, ways)
+      const plan = await planChain(SEED, number, ways)
       it(`chain ${number}: ${sayPlan(plan)}`, async () => {
         bed.access = { ...bed.access, namedEndpoints: { hook: receiver.webhook, metrics: receiver.prometheus } }
         const isReplayed = number < REPLAYED || number % REPLAYED === 0

@@ -82,7 +82,9 @@ export class Installation {
   }
 
   async stored(): Promise<unknown[]> {
-    return [(await this.api.ok('GET', this.configMap)).data, (await this.api.ok('GET', this.lease)).spec]
+    const { data } = await this.api.ok('GET', this.configMap)
+    // A sync by Argo CD removes the key `version` that an older chart has set. noderoll then reads the record as version 1.
+    return [data?.state ? { version: '1', ...data } : data, (await this.api.ok('GET', this.lease)).spec]
   }
 
   async folderOf(chart: Chart): Promise<string> {

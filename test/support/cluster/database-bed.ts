@@ -42,7 +42,10 @@ export async function addSharedVolume({ api, client }: Cluster, name: string, ac
   const path = `${SHARED_FOLDER}/${name}`
   await client.run(`install -d -o ${DATABASE_UID} ${path}`)
   const claimRef = { namespace: 'default', name }
-  const spec = { accessModes: [accessMode], capacity: VOLUME_SIZE, claimRef, hostPath: { path } }
+  // Without an affinity, noderoll must assume that each node has its own folder.
+  const allNodes = { matchExpressions: [{ key: 'kubernetes.io/os', operator: 'Exists' }] }
+  const nodeAffinity = { required: { nodeSelectorTerms: [allNodes] } }
+  const spec = { accessModes: [accessMode], capacity: VOLUME_SIZE, claimRef, hostPath: { path }, nodeAffinity }
   await api.ok('POST', '/api/v1/persistentvolumes', { metadata: { name }, spec })
 }
 

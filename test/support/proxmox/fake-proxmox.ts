@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { pythonPackage } from '../../../scripts/cache.mjs'
 import { selfSigned } from '../kubernetes/certificates.js'
 
-export const PROXMOX_DRIVER = fileURLToPath(new URL('../../../examples/proxmox/driver.mjs', import.meta.url))
+export const PROXMOX_DRIVER = fileURLToPath(new URL('./sample-driver.mjs', import.meta.url))
 
 /** The independent fake of the Proxmox API, with the running VM 101. Its host has 4 CPUs, and 6 of 8 GiB free. */
 export class FakeProxmox {

@@ -113,6 +113,15 @@ export async function stopMachine(bed: RolloutBed, name: string): Promise<void> 
   if (cloud.machine(name).type !== 'etcd') await untilReadiness(bed, name, false)
 }
 
+/** Gives a running machine and its Node another size, as if that had happened before the test. */
+export async function resizeByHand(bed: RolloutBed, name: string, offering: string): Promise<void> {
+  const { cloud } = bed.cluster
+  cloud.machine(name).offering = offering
+  const { cpu, memoryMiB = 0 } = cloud.state.offerings.find((one) => one.name === offering) ?? {}
+  const capacity = { cpu: `${cpu}`, memory: `${memoryMiB}Mi` }
+  await bed.kube.api.ok('PATCH', `/api/v1/nodes/${name}/status`, { status: { capacity } })
+}
+
 export async function untilReadiness(bed: RolloutBed, name: string, ready: boolean): Promise<void> {
   await waitUntil(async () => isReady(await bed.node(name)) === ready, {
     for: `${name} to be ${ready ? 'ready' : 'not ready'}`,

@@ -2,6 +2,7 @@ import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
 import type { AuditRecord } from '../kubernetes/audit.js'
 import type { RealControlPlane } from '../run/parts.js'
 import { waitUntil } from '../wait.js'
+import type { RolloutBed } from './rollout-bed.js'
 
 export const PODS = '/api/v1/namespaces/default/pods'
 export const BUDGETS = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'
@@ -146,4 +147,13 @@ async function readyPods(api: KubeApi, app: string): Promise<KubeObject[]> {
 export async function evictions(kube: RealControlPlane, since: number): Promise<AuditRecord[]> {
   await kube.audit.settled()
   return kube.audit.since(since, { subresource: 'eviction', verb: 'create' })
+}
+
+/** The start would refuse such a pod. This one arrives afterwards, so it fails the drain of its node. */
+export function addLateBarePod(bed: RolloutBed, name: string, node: string): void {
+  bed.beforeStep = async (step) => {
+    if (step !== 'preflightBatch') return
+    bed.beforeStep = null
+    await addBarePod(bed.kube.api, name, node)
+  }
 }

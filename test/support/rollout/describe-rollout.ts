@@ -3,16 +3,20 @@ import { afterAll, afterEach, beforeAll, describe } from 'vitest'
 import { CLUSTER, RolloutBed, type RolloutBedOptions } from './rollout-bed.js'
 
 /** Groups rollout tests. These tests share one `RolloutBed`, which is cleaned after each test. */
-export function describeRollout(title: string, options: RolloutBedOptions, tests: (bed: RolloutBed) => void): void {
+export function describeRollout(
+  title: string,
+  options: RolloutBedOptions,
+  tests: (bed: RolloutBed) => void | Promise<void>,
+): void {
   const bed = new RolloutBed(options)
-  describe(title, () => {
+  describe(title, async () => {
     beforeAll(async () => {
       await bed.connect()
       await endLeftRollout(bed)
     })
     afterEach(() => bed.clean())
     afterAll(() => bed.close())
-    tests(bed)
+    await tests(bed)
   })
 }
 

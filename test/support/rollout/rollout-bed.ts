@@ -86,6 +86,8 @@ export class RolloutBed {
   expiresAt: RegExp | null = null
   /** If true, the next worker begins each activity without any cache. */
   forgets = false
+  /** If true, `spec` is `withDefaults`. */
+  usesDefaults = false
   /** A twentieth of this time is the proof, which each rollout with workloads pays twice. */
   workloadsTimeout: string | null = '20s'
   private readonly options: RolloutBedOptions
@@ -270,8 +272,17 @@ export class RolloutBed {
     this.worker = null
   }
 
-  /** Returns a spec for this cluster with short time limits. `changes` override its fields. */
+  /**
+   * Returns a spec for this cluster with short time limits. `changes` override its fields. To save time, a test asks
+   * for the slow start, the test pod and `drain.startFirst` if it needs them. `withDefaults` has all three.
+   */
   spec(changes: Partial<RolloutRequest> = {}): RolloutRequest {
+    if (this.usesDefaults) return this.withDefaults(changes)
+    const { drain, verify, ...rest } = this.withDefaults(changes)
+    return { slowStart: false, ...rest, drain: { startFirst: [], ...drain }, verify: { testPod: false, ...verify } }
+  }
+
+  withDefaults(changes: Partial<RolloutRequest> = {}): RolloutRequest {
     return {
       ...this.target(),
       rollout: true,

@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { tsToMs } from '@temporalio/common/time'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import type { Receiver } from '../endpoints/receiver.js'
@@ -11,8 +11,8 @@ import { waitUntil } from '../wait.js'
 const RULES = fc.subarray(['soak', 'approval', 'gate', 'hooks'], { minLength: 3 })
 
 /** Every second case has rules. Only every fourth has the window, because it ends a rollout after its first node. */
-export function sampleRules(seed: number, numRuns: number): string[][] {
-  const sets = fc.sample(RULES, { seed, numRuns, unbiased: true })
+export async function sampleRules(seed: number, numRuns: number): Promise<string[][]> {
+  const sets = await fc.sample(fc.noBias(RULES), { seed, numRuns })
   return sets.map((rules, at) => [[], [...rules, 'window'], [], rules][at % 4] ?? [])
 }
 

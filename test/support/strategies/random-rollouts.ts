@@ -1,5 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { failure, notYet } from '../../../src/api/failures.js'
 import type { Progress } from '../../../src/core/model/progress.js'
@@ -32,12 +32,13 @@ const STEERING = ['readGates', 'checkSoak', 'callHook']
 const TAINT = { key: 'example.com/broken', effect: 'NoSchedule' }
 
 /** Runs the real workflow and activities through seeded random troubles, and checks what every end must leave. */
-export function describeRandomRollouts(way: Way): void {
+export async function describeRandomRollouts(way: Way): Promise<void> {
   const seed = SEED * 10_000 + [...way].reduce((sum, letter) => sum + letter.charCodeAt(0), 0)
-  const ruleSets = sampleRules(seed, CASES)
-  const stories = fc
-    .sample(STORY, { seed, numRuns: CASES, unbiased: true })
-    .map((story, at) => ({ ...story, rules: ruleSets[at] ?? [] }))
+  const ruleSets = await sampleRules(seed, CASES)
+  const stories = (await fc.sample(fc.noBias(STORY), { seed, numRuns: CASES })).map((story, at) => ({
+    ...story,
+    rules: ruleSets[at] ?? [],
+  }))
   describeRollout(`random rollouts with ${way}, seed ${SEED}`, { keepsWorker: true }, (bed) => {
     let receiver: Receiver
     beforeAll(async () => {

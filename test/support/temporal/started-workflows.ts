@@ -1,5 +1,7 @@
 import { Client, type Connection, type WorkflowClientInterceptor } from '@temporalio/client'
 import type { History } from '@temporalio/common/proto-utils'
+import { GENERATION } from '../../../src/api/generation.js'
+import { generationIn } from '../../../src/client/generation-of-run.js'
 import { noticeLostWorker } from './lost-worker.js'
 import { recordHistory } from './record-history.js'
 import { replay } from './replay.js'
@@ -69,6 +71,8 @@ export class StartedWorkflows {
       for (const run of await runsFrom(client, workflowId, runId)) {
         if (replayed.has(run.runId)) continue
         replayed.add(run.runId)
+        // A worker of an older release has begun this run.
+        if ((generationIn(run.history.events ?? []) ?? GENERATION) < GENERATION) continue
         await recordHistory(run.history)
         await replay({ history: run.history, workflowId }).catch((cause: unknown) => {
           throw new Error(`run ${run.runId} of ${workflowId} does not replay`, { cause })
@@ -81,7 +85,7 @@ export class StartedWorkflows {
 /** Returns this run and all later runs that continue it, after a continue-as-new or a reset. */
 export async function runsFrom(client: Client, workflowId: string, first: string): Promise<readonly Run[]> {
   const runs: Run[] = []
-  for (const left = [first]; ; ) {
+  for (const left = [first]; ;) {
     const runId = left.shift()
     if (runId === undefined) return runs
     const handle = client.workflow.getHandle(workflowId, runId)

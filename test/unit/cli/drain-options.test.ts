@@ -53,7 +53,7 @@ const DATA = { emptyDir: true, emptyDirPaths: ['/tmp', '/data'] }
 
 it.each<[string, string, Partial<PodRecord>, string]>([
   ['', 'data in an emptyDir', DATA, 'refuse'],
-  ['', 'data in memory', { emptyDir: true, hasDataInMemory: true }, 'refuse'],
+  ['', 'data in memory', { emptyDir: true, memoryPaths: ['/data'] }, 'refuse'],
   ['', 'scratch files', { emptyDir: true, emptyDirPaths: ['/tmp', '/var/cache/nginx'] }, 'evict'],
   ['', 'the emptyDir of a Job', { ...DATA, ...JOB }, 'evict'],
   ['--force', 'data in an emptyDir', DATA, 'refuse'],

@@ -24,7 +24,7 @@ it.each([
     'noderoll release --file SPEC --take-over x',
     'noderoll release --file a.yaml --namespace ops --local --take-over x',
   ],
-  ['run noderoll undo, or wait', 'run noderoll undo --file a.yaml --namespace ops --local, or wait'],
+  ['run noderoll undo --file SPEC, or wait', 'run noderoll undo --file a.yaml --namespace ops --local, or wait'],
   ['noderoll status shows it', 'noderoll status shows it'],
 ])('the sentence "%s" becomes "%s"', (advice, printed) => {
   expect(spec.completeCommands(advice)).toBe(printed)

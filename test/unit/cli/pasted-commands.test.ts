@@ -81,7 +81,7 @@ it('the words around a command stay', () => {
 describe('the waits of a node', () => {
   const LONG = 'pod shop/web-1 is protected by budget shop/web (needs 2 healthy, has 2)'
   const waiting = (...waitsFor: string[]): Progress => ({
-    ...{ cluster: 'home', phase: 'rolling', paused: false, cancelRequested: 'no', batch: null, pools: [] },
+    ...{ cluster: 'home', phase: 'rolling', paused: false, cancelRequested: 'no', toGo: 0, batch: null, pools: [] },
     ...{ done: { count: 0, names: [] }, skipped: [], notes: [], waitsFor: [] },
     ...{ startedAt: NOW, expectedEnd: null, lastError: null },
     nodes: [{ node: 'w-3', pool: 'worker', step: 'drain', since: NOW, waitsFor }],

@@ -25,7 +25,7 @@ function podOf(app: string, more: Partial<PodRecord> = {}, kind = 'ReplicaSet'):
 function planWith(pods: readonly PodRecord[], more: Partial<ImpactFacts> = {}) {
   const facts: ImpactFacts = {
     ...{ nodes: ['w-1', 'w-2', 'w-3'].map((name) => aNode(name)), pods, drains: new Map([['w-1', SAME_SIZE]]) },
-    ...{ policy: { ...DRAIN_POLICY, startFirst: 'auto' }, workloads: DEFAULT_POLICY },
+    ...{ policy: { ...DRAIN_POLICY, startFirst: 'auto', mayLoseData: ['*/*'] }, workloads: DEFAULT_POLICY },
     ...{ daemonSets: new Set(), silentSeconds: 0, budgets: [], obstacles: new Map() },
     ...more,
   }
@@ -62,19 +62,19 @@ it.each<[string, PodRecord[], string, string]>([
     'erased data and an outage',
     [erasing('metrics', '/data'), DB],
     ' Data of shop/metrics will be lost. 1 workload will go down.',
-    '; data of shop/metrics is lost, as the plan said',
+    '; data of shop/metrics is lost',
   ],
   [
     'files that may stay behind',
     [podOf('wiki', { hostPaths: ['/srv'] })],
     ' Data of shop/wiki may be lost.',
-    '; data of shop/wiki may be lost, as the plan said',
+    '; data of shop/wiki may be lost',
   ],
   [
     'more losses than the plan names',
     Array.from({ length: 30 }, (_, index) => erasing(`app${index}`, '/data')),
     ' Data of shop/app0, shop/app1 and 28 more will be lost.',
-    '; data of shop/app0, shop/app1 and 28 more is lost, as the plan said',
+    '; data of shop/app0, shop/app1 and 28 more is lost',
   ],
   ['a device that may lack elsewhere', [podOf('model', { hasDeviceClaim: true })], ' 1 workload may go down.', ''],
 ])('the question and the result repeat %s', (_, pods, damage, end) => {

@@ -28,6 +28,7 @@ it.each<[string, Partial<Progress>]>([
     phase: 'rolling',
     paused: false,
     cancelRequested: 'no',
+    toGo: 0,
     batch: { number: 2, pool: 'worker', recovery: false },
     nodes: [WAITING],
     pools: [{ pool: 'worker', type: 'worker', machines: 4, outOfDate: 3, unavailable: 0 }],

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadClientConnectConfig } from '@temporalio/envconfig'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { connectionOptionsOf, readProfile } from '../../../src/client/temporal-profile.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
@@ -57,7 +57,7 @@ it("connects as Temporal's own package does, for each mix of file and variables"
     })
     expect(own).toEqual(orRefused(() => loadClientConnectConfig({ overrideEnvVars: env })))
   })
-  fc.assert(property, { numRuns: 1_000 })
+  await fc.assert(property, { numRuns: 1_000 })
 })
 
 it("installs only one version of Temporal's packages", () => {

@@ -74,6 +74,17 @@ it.each<[string, Partial<AccountFacts>, AccountedJob | null, RegExp]>([
   expect([sayAccount(account), ...account.reasons.map(sayAccountReason)].join()).toMatch(expected)
 })
 
+it.each([
+  ['etcd', undefined],
+  ['control', { count: 1, names: ['w-1'] }],
+])('counts a host whose role control is due against a job for the pool %s only if that is its pool', (pool, left) => {
+  const due = { ...newChange('control', 'task', ''), rollout: 'us', due: { [keyOf('control/w-1')]: 'due' } }
+
+  const account = accountOf(factsOf({ ...ALL_ROLES, changes: [due] }), { ...ended(), only: [pool] })
+
+  expect([account.outOfDate, account.left]).toEqual([1, left])
+})
+
 it('stays small and complete with 5,000 nodes and 500 reasons', () => {
   const members = several(5_000, aWorker, 'w').map((one, index) => ({ ...one, pool: `pool-${index % 500}` }))
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isSameRollout, parseHolder, sayHolder } from '../../../src/core/model/holder.js'
 
@@ -16,10 +16,10 @@ describe('the holder of the cluster lock', () => {
     expect(parseHolder(line)).toEqual(holder)
   })
 
-  it('CKS-23 is parsed correctly for any workflow id', () => {
+  it('CKS-23 is parsed correctly for any workflow id', async () => {
     const part = fc.string({ minLength: 1 }).filter((text) => !text.includes('/'))
     const workflowId = fc.string({ minLength: 1 })
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, workflowId, part, (server, namespace, id, firstRunId) => {
         const holder = { server, namespace, workflowId: id, firstRunId }
         expect(parseHolder(sayHolder(holder))).toEqual(holder)

@@ -1,9 +1,10 @@
 // These tests count reads instead of time. Work that grows with two sizes at once blocks the worker of a large cluster.
+
 import { expect, it } from 'vitest'
 import { blockingShortage } from '../../../src/core/capacity/shortage.js'
 import { comebacksOf, freeWithout } from '../../../src/core/drain/comeback.js'
 import { protectionsOf, selectsPod, sharedBudgets } from '../../../src/core/drain/disruption-budgets.js'
-import { impact } from '../../../src/core/findings/finding.js'
+import { impact } from '../../../src/core/findings/effects.js'
 import { firstOfEachReason, withSummary } from '../../../src/core/findings/summaries.js'
 import { blockingBudgets } from '../../../src/core/forecast/blocking-budgets.js'
 import { slowBudgets } from '../../../src/core/forecast/slow-budgets.js'

@@ -37,7 +37,13 @@ describe('long lists in messages', () => {
     ['the given total, if the list is shorter', 250, 250],
   ])('CKS-25 have the correct number of skipped nodes: %s', (_, skippedCount, count) => {
     const skipped = [{ name: 'w-1', pool: 'worker', why: 'its marks cannot be read' }]
-    const view = { counts: [], skipped, notes: [], ...(skippedCount === undefined ? {} : { skippedCount }) }
+    const view = {
+      counts: [],
+      skipped,
+      notes: [],
+      quarantined: [],
+      ...(skippedCount === undefined ? {} : { skippedCount }),
+    }
 
     expect(skippedIn(view)).toBe(count)
   })

@@ -10,6 +10,7 @@ const QUIET: Progress = {
   phase: 'rolling',
   paused: false,
   cancelRequested: 'no',
+  toGo: 0,
   batch: null,
   nodes: [],
   pools: [],
@@ -86,6 +87,7 @@ describe('the progress page in Markdown', () => {
     [
       'the number of remaining nodes',
       {
+        toGo: 3,
         done: { count: 1, names: ['w-1'] },
         pools: [
           { pool: 'a', type: 'worker', machines: 5, outOfDate: 2, unavailable: 0 },

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { todaysName } from '../../../src/client/report/older-history.js'
 import { ACTIVITIES } from '../../../src/core/monitoring/steps.js'
 import { reportedStep } from '../../../src/core/report/node-stories.js'
 
@@ -12,7 +13,7 @@ it('activities with the same name in reports have the same colour', () => {
 
 it.each([
   ['a current activity', 'removeMachine', 'delete machine'],
-  ['an activity of an older version', 'nextBatch', 'choose nodes'],
+  ['an activity of an older version', todaysName('nextBatch'), 'choose nodes'],
   ['an activity that only a newer version has', 'polishOldMachine', 'polish old machine'],
 ])('a report names %s', (_, activity, name) => {
   const period = { start: '2026-01-01T00:00:00Z', end: '2026-01-01T00:00:01Z' }

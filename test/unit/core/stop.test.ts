@@ -3,6 +3,7 @@ import { holdCommands } from '../../../src/core/findings/reader.js'
 import { remedyLines } from '../../../src/core/findings/remedy.js'
 import { nextSteps } from '../../../src/core/remedies/again.js'
 import { causesOf, sayCause } from '../../../src/core/remedies/causes.js'
+import { withWorkflows } from '../../../src/core/remedies/stored-sentences.js'
 
 const temporal = { cluster: 'prod', namespace: 'ops', taskQueue: 'noderoll', workflowId: 'my id' }
 const failure = (node: string, why: string, outcome = 'cordoned') => ({ node, reason: `${node} ${why}`, outcome })
@@ -40,5 +41,7 @@ it.each([
 it('finds the retry in a result of version 0.5.0', () => {
   const remedies = [{ kind: 'repair', text: 'fix the cause, then start the same rollout again' }] as const
   const command = ['noderoll', 'run']
-  expect(nextSteps({ cluster: 'prod', state: 'Alert', failed: [], remedies }, command)).toMatchObject([{ command }])
+  expect(
+    nextSteps({ cluster: 'prod', state: 'Alert', failed: [], remedies: withWorkflows(remedies) }, command),
+  ).toMatchObject([{ command }])
 })

@@ -11,9 +11,8 @@ const textsOf = (language: string, page: string, heading?: string) =>
     .blocks.filter((block) => block.language === language)
     .map(({ text }) => text)
 
-it('the README and two guides show the check of the home cluster', () => {
-  expectPrinted(planIn('home-check'), textsOf('text', '../../README', 'See what a drain would break')[0])
-  expectPrinted(planIn('home-check'), textsOf('text', '../drain')[0])
+it('the README and the guide show the check of the home cluster', () => {
+  expectPrinted(planIn('home-check'), textsOf('text', '../../README')[0])
   expect(textsOf('text', '../check')[0]).toBe(planIn('home-check'))
 })
 

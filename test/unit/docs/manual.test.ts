@@ -23,7 +23,7 @@ const changelog = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url)
 const versions = changelog
   .split(/^## /m)
   .slice(1)
-  .filter((text) => !text.startsWith('Unreleased\n'))
+  .filter((text) => !text.startsWith('Unreleased\n') && !text.startsWith('0.13.0 and earlier\n'))
 
 it.each(versions.map((text) => [text.split('\n')[0], text]))(
   'the changelog of %s begins with at most five highlights',

@@ -39,7 +39,7 @@ describe('reference tables that are generated from a schema', () => {
       .union([z.string(), z.array(z.string())])
       .optional()
       .describe('one or several'),
-    said: z.string().optional().describe('a version. Default: 1.2 or newer. See docs/drain.md'),
+    said: z.string().optional().describe('a version. Default: 1.2 or newer. See docs/applications.md'),
     nothing: z.null().optional(),
     drain: z
       .strictObject({ rules: z.array(rule).default([]).describe('in order') })
@@ -56,7 +56,7 @@ describe('reference tables that are generated from a schema', () => {
     ['a field with two possible types', '| `names` | text or list of text | – | one or several |'],
     [
       'a default and a page from a description',
-      '| `said` | text | 1.2 or newer | a version. See [drain.md](../drain.md) |',
+      '| `said` | text | 1.2 or newer | a version. See [applications.md](../applications.md) |',
     ],
     ['a field without a description', '| `nothing` | null | – |  |'],
     ['an object', '| `drain` | object | – | how pods go. Fields: [`drain`](#drain) |'],

@@ -7,7 +7,7 @@ import { reportHtml } from '../../../src/cli/report/html.js'
 import { reportMarkdown } from '../../../src/cli/report/markdown.js'
 import { timeAxis } from '../../../src/cli/report/time-axis.js'
 import { type HistoryEvent, HistoryLog } from '../../../src/client/report/history-log.js'
-import { impact } from '../../../src/core/findings/finding.js'
+import { impact } from '../../../src/core/findings/effects.js'
 import type { RolloutReport } from '../../../src/core/report/report.js'
 import { longReport } from '../../support/long-report.js'
 

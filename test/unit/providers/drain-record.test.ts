@@ -9,8 +9,13 @@ const ACCOUNT: Required<DrainAccount> = {
   ...{ selector: 'pool=old', to: 'pool=new', nodes: NODES, emptied: NODES, cordoned: NODES, areProtected: true },
   ...{ movedWorkloads: 2, waiting: ['Deployment shop/web'], watched: { workloads: 2, seconds: 600 } },
   ...{ staying: ['shop/web-1'], elsewhere: ['Deployment shop/web'] },
-  failing: [{ workload: 'Deployment shop/web', pod: 'shop/web-2', command: ['kubectl'] }],
-  ...{ doubts: [{ code: 'unchecked', why: 'no right' }], command: ['noderoll'], wayBack: ['noderoll', 'drain'] },
+  failing: [{ workload: 'Deployment shop/web', pod: 'shop/web-2' }],
+  ...{ moved: ['Deployment shop/web'], ignored: ['shop/agent'], unseenJobs: ['shop/backup'], untested: ['DNS'] },
+  ...{
+    doubts: [{ code: 'unchecked', why: 'no right', names: ['shop/web'] }],
+    command: ['noderoll'],
+    wayBack: ['noderoll', 'drain'],
+  },
 }
 const OF_RESIZE = dataOf(aRecord({ cluster: 'prod', identity: 'uid', lastError: 'w-2 did not start' }), { later: 'x' })
 const OF_DRAIN = aRecord({ cluster: 'guess', identity: 'guess', lastError: 'blocked', lastDrain: ACCOUNT })

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import type { ServerResponse } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { PodCache } from '../../../src/providers/kubernetes/pods/pod-cache.js'
 import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
@@ -74,4 +74,51 @@ it('the cache of the pods keeps equal parts of listed pods only once', () => {
 
   expect(second.controller).toBe(first.controller)
   expect([first.labels, second.labels]).toEqual([{ role: 'primary' }, { role: 'replica' }])
+})
+
+describe('a fresh read of more pods than one page has', () => {
+  const many = Array.from({ length: 600 }, (_, at) => ({
+    metadata: { namespace: 'shop', name: `p${at}`, uid: `p${at}` },
+  }))
+  const DELETED = `${JSON.stringify({ type: 'DELETED', object: { ...POD, metadata: { ...POD.metadata, resourceVersion: '7' } } })}\n`
+  const endInTime = (watch: ServerResponse): unknown => setTimeout(() => watch.end(), 1_000)
+
+  // The first watch hangs, so only a later one can bring a change.
+  it.each<[string, (watch: ServerResponse, nth: number) => unknown, pods: number, lists: number]>([
+    ['needs no list and no event in a quiet cluster', endInTime, 1, 1],
+    [
+      'has a change that the first watch has not brought',
+      (watch, nth) => [nth === 1 && watch.write(DELETED), endInTime(watch)],
+      0,
+      1,
+    ],
+    ['lists again if the API server ends the watch early', (watch) => watch.end(), 0, 2],
+    [
+      'lists again after lost events',
+      (watch) => watch.end(`${JSON.stringify({ type: 'ERROR', object: { code: 410 } })}\n`),
+      0,
+      2,
+    ],
+  ])('%s', async (_, serve, pods, lists) => {
+    let [listed, watches] = [0, 0]
+    const server = await standIn((path, outgoing) => {
+      if (path.includes('watch=true')) {
+        outgoing.writeHead(200).flushHeaders()
+        if (watches++ > 0 && listed === 1) serve(outgoing, watches - 1)
+      } else if (/limit=1(&|$)/.test(path)) json(outgoing, { metadata: { resourceVersion: '9' }, items: [] })
+      else json(outgoing, { metadata: { resourceVersion: '5' }, items: listed++ === 0 ? [POD, ...many] : many })
+    })
+    const folder = await mkdtemp(join(tmpdir(), 'noderoll-pod-cache-'))
+    const cache = new PodCache(new KubernetesApi(await writeKubeconfig(folder, { server: server.url })))
+    onTestFinished(async () => {
+      cache.close()
+      await Promise.all([server.stop(), rm(folder, { recursive: true })])
+    })
+    await cache.read('recent', new AbortController().signal)
+    await waitUntil(() => watches === 1, { for: 'the watch' })
+
+    const fresh = await cache.read('now', new AbortController().signal)
+
+    expect([fresh.of(DB).length, listed]).toEqual([pods, lists])
+  })
 })

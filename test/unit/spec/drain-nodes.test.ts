@@ -19,7 +19,7 @@ it('a drain needs no machines, and has its own defaults', () => {
   expect(spec).toMatchObject({
     rollout: true,
     target: { machines: { provider: 'nodes' } },
-    workerLimit: { percent: 25 },
+    workerLimit: { percent: 100 },
     drain: { startFirst: 'auto', emptyDir: 'deleteScratch', barePods: 'refuse' },
   })
   expect([spec.job, spec.drain.isTimeoutFinal]).toEqual([{ drain: { names: ['w-1'] } }, undefined])

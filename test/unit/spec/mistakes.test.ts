@@ -73,7 +73,7 @@ it.each<[string, object, string[]]>([
   const activity = new MockActivityEnvironment(undefined, { logger: new DefaultLogger('ERROR') })
   const spec = JSON.parse(JSON.stringify({ ...SPEC, ...changes }))
 
-  const checked = activity.run(checkSpec(createWorld({} as Executions, TEST_ACCESS)), { spec })
+  const checked = activity.run(checkSpec(createWorld({} as Executions, TEST_ACCESS)), { spec }, { seconds: 600 })
 
   for (const one of says)
     await expect(checked).rejects.toMatchObject({ type: 'InvalidSpec', message: expect.stringContaining(one) })

@@ -30,8 +30,10 @@ describe('a parsed spec', () => {
       startStopped: true,
       selfHosted: false,
       tolerateUnready: 0,
-      drain: DRAIN_POLICY,
+      slowStart: true,
+      drain: { ...DRAIN_POLICY, emptyDir: 'deleteScratch', startFirst: 'auto' },
       limits: {
+        testPod: { image: 'registry.k8s.io/e2e-test-images/busybox:1.36.1-1' },
         batchSeconds: 1800,
         changeReserveSeconds: 600,
         preflightSeconds: 600,
@@ -183,6 +185,7 @@ describe('a parsed spec', () => {
         unreachableWaitSeconds: 60,
         volumes: 'ignore',
         loadBalancerSettleSeconds: 10,
+        startFirst: 'auto',
         onBlocked: 'force',
         quarantineLimit: 2,
         force: {
@@ -191,6 +194,7 @@ describe('a parsed spec', () => {
           podOlderThanSeconds: 3600,
         },
       },
+      slowStart: true,
       limits: {
         batchSeconds: 2700,
         changeReserveSeconds: 900,
@@ -201,6 +205,7 @@ describe('a parsed spec', () => {
         waitsForCriticalPods: false,
         startupTaints: ['example.com/agent-not-ready'],
         releaseSeconds: 21_600,
+        testPod: { image: 'registry.k8s.io/e2e-test-images/busybox:1.36.1-1' },
       },
     })
   })

@@ -5,7 +5,8 @@ import type { BatchNode } from '../../../src/core/model/batch.js'
 import { type Soak, START_STATE } from '../../../src/core/model/steering-state.js'
 import { withPosition, withSoak } from '../../../src/core/steering/stages.js'
 
-const FINE = { brokenNodes: [], harmed: [], hasPods: true }
+const observed = { nodes: [], nodeCount: 0, pods: 0, workloads: [], workloadCount: 0 }
+const FINE = { brokenNodes: [], harmed: [], hasPods: true, observed }
 const CHECKS: Readonly<Record<string, Partial<SoakCheck>>> = {
   '?': { gates: [{ name: 'errors', verdict: 'unknown', why: 'no series' }] },
   G: { gates: [{ name: 'errors', verdict: 'fail', why: 'too high' }] },

@@ -74,7 +74,7 @@ it('the expected end leaves out the nodes that the rollout does not select', () 
   const plan = { order: [{ pool: 'worker', atOnce: 1 }] }
   const running = {
     plan,
-    view: { counts, skipped: [], notes: [] },
+    view: { counts, skipped: [], notes: [], quarantined: [] },
     position: START_POSITION,
     hold: null,
     steering: state,

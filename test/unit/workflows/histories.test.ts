@@ -1,37 +1,65 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
-import { describe, expect, it } from 'vitest'
-import { releasesFrom } from '../../compatibility/releases.js'
+import { defaultDataConverter } from '@temporalio/common'
+import { historyFromJSON } from '@temporalio/common/proto-utils'
+import { expect, it } from 'vitest'
+import { GENERATION } from '../../../src/api/generation.js'
+import { planText } from '../../../src/cli/output/plan-text.js'
+import { generationIn } from '../../../src/client/generation-of-run.js'
+import { HistoryLog } from '../../../src/client/report/history-log.js'
+import { LAST_RELEASE, RELEASES } from '../../compatibility/releases.js'
 import '../../support/temporal/quiet-runtime.js'
 import { replay } from '../../support/temporal/replay.js'
 
 const FOLDER = fileURLToPath(new URL('../../histories/', import.meta.url))
 const files = (await readdir(FOLDER)).filter((name) => name.endsWith('.json.gz')).sort()
-const textOf = async (file: string): Promise<string> => gunzipSync(await readFile(FOLDER + file)).toString()
+const runs = await Promise.all(
+  files.map(async (file) => {
+    const history = historyFromJSON(JSON.parse(gunzipSync(await readFile(FOLDER + file)).toString()))
+    const events = history.events ?? []
+    const { workflowId, workflowType, continuedExecutionRunId } =
+      events[0]?.workflowExecutionStartedEventAttributes ?? {}
+    const isWhole = !continuedExecutionRunId && !events.at(-1)?.workflowExecutionContinuedAsNewEventAttributes
+    return { file, history, events, workflowId: workflowId ?? '', type: workflowType?.name, isWhole }
+  }),
+)
+const ofLastRelease = runs.filter(({ file }) => file.startsWith(LAST_RELEASE))
 
-const WORKFLOWS = ['clusterRollout', 'clusterStatus', 'nodeNotice', 'planRollout', 'releaseCluster', 'sendNotification']
-const OF_STRATEGIES = ['resizeMachine', 'removeMachine', 'installServices', 'rebootHost']
-const AFTER_D6CF829C = ['acceptFailure', 'startTask']
-
-describe('recorded rollout histories from older versions', () => {
-  it('exist in test/histories', () => {
-    expect(files.length).toBeGreaterThan(5)
-  })
-
-  it.each(releasesFrom('d6cf829c'))('contain each workflow and strategy of the release %s', async (release) => {
-    const names = [...WORKFLOWS, ...OF_STRATEGIES, ...(release === 'd6cf829c' ? [] : AFTER_D6CF829C)]
-    const texts = await Promise.all(files.filter((file) => file.startsWith(release)).map(textOf))
-
-    expect(names.filter((name) => !texts.some((text) => text.includes(`"${name}"`)))).toEqual([])
-  })
-
-  it.each(files)('%s replays without an error', async (file) => {
-    const history = JSON.parse(await textOf(file))
-    const { workflowId = 'cluster-rollout/prod' } = history.events[0].workflowExecutionStartedEventAttributes
-
-    const replayed = replay({ history, workflowId })
-
-    await expect(replayed).resolves.toBeUndefined()
-  })
+it('has a history of each release, and of each workflow of the last one', () => {
+  expect(RELEASES.filter((release) => !files.some((file) => file.startsWith(release)))).toEqual([])
+  expect(new Set(ofLastRelease.map(({ type }) => type))).toEqual(
+    new Set([
+      'acceptFailure',
+      'clusterRollout',
+      'clusterStatus',
+      'nodeNotice',
+      'planRollout',
+      'releaseCluster',
+      'sendNotification',
+    ]),
+  )
 })
+
+it('each run of the last release replays, unless the generation has been raised', async () => {
+  const continued = ofLastRelease.filter(({ events }) => generationIn(events) === GENERATION)
+  for (const { file, history, workflowId } of continued)
+    await expect(replay({ history, workflowId }), file).resolves.toBeUndefined()
+
+  expect(Math.max(...ofLastRelease.map(({ events }) => generationIn(events) ?? 0))).toBeLessThanOrEqual(GENERATION)
+})
+
+it.each(runs.filter(({ type, isWhole }) => type === 'clusterRollout' && isWhole))(
+  '$file has a report, a plan and an end',
+  async ({ events }) => {
+    const log = new HistoryLog(defaultDataConverter)
+    await log.addRun(events)
+
+    const [report, progress] = [log.summary('2099-01-01T00:00:00.000Z'), log.progress('prod')]
+
+    expect(report.outcome).not.toBe('running')
+    expect(progress).toMatchObject({ phase: 'ended', outcome: expect.any(String) })
+    expect(log.plan !== null || report.nodes.length === 0).toBe(true)
+    expect(log.plan ? planText(log.plan, { verbose: true }) : '').not.toMatch(/undefined|NaN/)
+  },
+)

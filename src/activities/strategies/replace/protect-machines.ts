@@ -21,8 +21,7 @@ export async function protectMachines(
   { machines, record }: Pick<ClusterFacts, 'machines' | 'record'>,
 ): Promise<boolean> {
   const { groups } = record.value
-  // Older noderoll versions did not store which machines were already protected. noderoll could not restore this later,
-  // so protect no machine.
+  // If it is unknown which machines were protected before, noderoll could not restore that later.
   if (groups?.[groupId]?.protected === undefined) return true
   const added = addedMachines(groups, machines)
   const isOpen = ({ id, group, operation }: Machine) =>

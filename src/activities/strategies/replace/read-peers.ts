@@ -45,6 +45,7 @@ export const readPeers = defineStep<'readPeers', 'needsLease'>(
           step,
           testPod,
           peered.map(({ node }) => node),
+          spec.job?.undo !== undefined,
         ))
     const peers = { ...shared, ...(test && { test }) }
     // The next rollout may have to verify a new node when all old nodes are gone.

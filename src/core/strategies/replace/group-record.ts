@@ -29,7 +29,7 @@ export function renewed(record: GroupRecord, group: GroupState): GroupRecord {
 
 /**
  * Returns the machines that are protected from scale-in now, but were not before the rollout. noderoll must remove this
- * protection. Older noderoll versions stored no `protected`, and protected no machine.
+ * protection. Without `protected`, it has protected no machine.
  */
 export function protectedByRollout(record: GroupRecord, machines: readonly Machine[]): Machine[] {
   const before = new Set(record.protected ?? machines.map(({ id }) => id))

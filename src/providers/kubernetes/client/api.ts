@@ -5,7 +5,7 @@ import type { KubernetesAccess } from '../../../core/model/spec.js'
 import { DeadlineError, unlessAborted, withDeadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import { allowsSlowReads } from '../../../ports/slow-reads.js'
-import { Credentials, type Session } from '../kubeconfig/credentials.js'
+import { type Credentials, credentialsFor, type Session } from '../kubeconfig/credentials.js'
 import { type Answer, type Call, PATIENCE_MS, REQUEST_MS } from './call.js'
 import { answerError, type Failure, failureOf, isForbiddenByRules, noAnswerError, sayWhy } from './errors.js'
 import { readAnswer, TooLargeError } from './read-answer.js'
@@ -35,7 +35,7 @@ export class KubernetesApi {
   readonly #believedUntilMs = new Map<string, number>()
   #wasAccepted = false
 
-  constructor(access: KubernetesAccess, credentials: Credentials = new Credentials(access)) {
+  constructor(access: KubernetesAccess, credentials: Credentials = credentialsFor(access)) {
     this.#credentials = credentials
   }
 

@@ -26,7 +26,7 @@ const KINDS: Readonly<Record<number, PortErrorKind>> = {
 
 /** Without these reads, no plan gets far enough to list the missing permissions. */
 const BASIC_READ = / cannot (get|list) resource "(nodes|pods|namespaces|configmaps|leases)"/
-export const GRANT_READS = 'grant the permissions of deploy/rbac.yaml, or for a plan those of deploy/read-only.yaml'
+const GRANT_READS = 'grant the permissions of deploy/rbac.yaml, or for a plan or a check those of deploy/read-only.yaml'
 
 const NETWORK_WORDS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
@@ -56,6 +56,7 @@ export function answerError(answer: Answer, doing: string): PortError {
   return new PortError(kindOf(answer), `could not ${doing}: ${sayWhy(answer)}${fix}`, {
     ...(typeof retryAfterSeconds === 'number' ? { retryAfterSeconds } : {}),
     status: answer.code,
+    answer: sayWhy(answer),
     notAllowed: answer.code === 401 || isForbiddenByRules(answer),
   })
 }

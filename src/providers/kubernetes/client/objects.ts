@@ -90,7 +90,7 @@ export async function* pagesOf(
   inspect?: (answer: Answer) => void,
 ): AsyncGenerator<Listed<unknown> & Readonly<Record<'isFirst' | 'isLast', boolean>>> {
   let next: string | null | undefined
-  for (let restarts = 0; ; ) {
+  for (let restarts = 0; ;) {
     const query = { ...call.query, limit: PAGE, ...(next ? { continue: next } : {}) }
     const answer = await api.call({ ...call, query }, signal)
     if (answer.code === 410 && next && restarts++ < RESTARTS) {

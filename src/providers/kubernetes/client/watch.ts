@@ -32,6 +32,9 @@ const AFTER_FINAL_MS = 60_000
 /** Each failure makes the next pause longer. A connection that lasts longer than this resets the pause. */
 const GOOD_AFTER_MS = 5_000
 
+/** The shortest request that the API server offers. */
+const CATCH_UP_SECONDS = 1
+
 const EVENT = z.object({
   type: z.string(),
   object: z.looseObject({ metadata: METADATA.partial().loose().nullish() }),
@@ -52,6 +55,11 @@ export interface Follower {
   ended?(): void
 }
 
+interface Asker {
+  readonly version: number
+  answer(hasReached: boolean): void
+}
+
 /** Passes every event of a collection to `follower`, until `close` is called. Reconnects after every error. */
 export class Watch implements Watching {
   readonly #api: KubernetesApi
@@ -61,6 +69,8 @@ export class Watch implements Watching {
   #position: string | null = null
   #connection = new AbortController()
   #isClosed = false
+  #changes = 0
+  readonly #askers = new Set<Asker>()
 
   constructor(api: KubernetesApi, watched: Watched, follower: Follower) {
     this.#api = api
@@ -72,6 +82,24 @@ export class Watch implements Watching {
   close(): void {
     this.#isClosed = true
     this.#connection.abort()
+    this.#answer([...this.#askers], false)
+  }
+
+  /**
+   * True once the follower has each change up to this version. A quiet collection never reaches it, because all kinds
+   * share one counter. Then a new request from the same position, which ends without a change, shows that none is missing.
+   */
+  reach(version: number): Promise<boolean> {
+    if (this.#isClosed || this.#position === null || Number.isNaN(version)) return Promise.resolve(false)
+    if (Number(this.#position) >= version) return Promise.resolve(true)
+    return new Promise((answer) => {
+      this.#askers.add({ version, answer })
+      this.renew()
+    })
+  }
+
+  #answer(askers: readonly Asker[], hasReached: boolean): void {
+    for (const asker of askers) if (this.#askers.delete(asker)) asker.answer(hasReached)
   }
 
   /** Reconnects, for example after the process was paused. The API server then sends the events that were missed. */
@@ -84,7 +112,11 @@ export class Watch implements Watching {
     while (!this.#isClosed) {
       this.#connection = new AbortController()
       const beganMs = performance.now()
-      const wasFinal = await this.#connect(this.#connection).catch(isFinal)
+      const askers = [...this.#askers]
+      const wasFinal = await this.#connect(this.#connection, askers).catch(isFinal)
+      const hasFailed = wasFinal !== undefined && !this.#connection.signal.aborted
+      if (hasFailed) this.#answer([...this.#askers], false)
+      else if (askers.length + this.#askers.size > 0) continue
       if (performance.now() - beganMs > GOOD_AFTER_MS) failures = 0
       // Without a pause, noderoll could reconnect in a fast loop.
       const pauseMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** failures) * (0.5 + Math.random() / 2)
@@ -95,24 +127,36 @@ export class Watch implements Watching {
     }
   }
 
-  async #connect(connection: AbortController): Promise<void> {
+  async #connect(connection: AbortController, askers: readonly Asker[]): Promise<undefined> {
     const { signal } = connection
     const { beginsEverySeconds } = this.#watched
-    const endsAfterSeconds = beginsEverySeconds ?? this.#watched.endsAfterSeconds ?? SERVER_ENDS_AFTER_SECONDS
-    const silence = setTimeout(() => connection.abort(), endsAfterSeconds * 1000 + GRACE_MS)
+    const usual = beginsEverySeconds ?? this.#watched.endsAfterSeconds ?? SERVER_ENDS_AFTER_SECONDS
+    const endsAfterSeconds = askers.length > 0 ? CATCH_UP_SECONDS : usual
+    let isSilent = false
+    const giveUp = (): void => {
+      isSilent = true
+      connection.abort()
+    }
+    const silence = setTimeout(giveUp, endsAfterSeconds * 1000 + GRACE_MS)
     try {
       if (beginsEverySeconds !== undefined) this.#position = null
       if (this.#position === null) {
         this.#position = await this.#follower.begin(signal)
         await wait(OPENS_AFTER_MS, undefined, { signal })
       }
+      const [openedMs, changes] = [performance.now(), this.#changes]
       for await (const line of lines(await this.#open(this.#position, endsAfterSeconds, signal))) {
         signal.throwIfAborted()
         silence.refresh()
         this.#tell(line)
       }
-      if (!signal.aborted) this.#follower.ended?.()
+      if (signal.aborted) return
+      this.#follower.ended?.()
+      // An API server that stops also ends its requests, but early.
+      if (performance.now() - openedMs < CATCH_UP_SECONDS * 900) this.#answer(askers, false)
+      else if (changes === this.#changes) this.#answer(askers, true)
     } finally {
+      if (isSilent) this.#answer([...this.#askers], false)
       clearTimeout(silence)
     }
   }
@@ -135,6 +179,9 @@ export class Watch implements Watching {
       if (event.type === 'ERROR') throw new Error('the watch ended with an error event')
       this.#follower.tell(event)
       this.#position = event.object.metadata?.resourceVersion ?? this.#position
+      if (event.type !== 'BOOKMARK') this.#changes++
+      const reached = [...this.#askers].filter(({ version }) => Number(this.#position) >= version)
+      this.#answer(reached, true)
     } catch (error) {
       this.#position = null
       throw error

@@ -8,9 +8,10 @@ import { isInNoProxy, proxyFromVariables } from '../../../http/proxy-variables.j
 import { answerWithin } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import { PATIENCE_MS } from '../client/call.js'
-import { ContextConfig, type Leniency } from './context-config.js'
+import { ContextConfig, impersonationOf, type Leniency } from './context-config.js'
 import { PLUGIN_MS, PluginError } from './exec-plugin.js'
 import { checkServer, kubeconfigVersion, loadKubeConfig, refused } from './kubeconfig.js'
+import { ownLogin } from './own-login.js'
 
 /** The server addresses, credentials and connections for API requests. */
 export interface Session {
@@ -27,6 +28,16 @@ const KEEP_ALIVE_MS = 20_000
 
 const NO_FILE = 'noderoll cannot read a credential file that the kubeconfig lists; check its path and permissions'
 
+const OF_COMMAND = new Map<string, Credentials>()
+
+/** The clients of a command share one login, so that its plugin runs, and asks, only once. */
+export function credentialsFor(access: KubernetesAccess): Credentials {
+  const key = JSON.stringify(access)
+  const credentials = OF_COMMAND.get(key) ?? new Credentials(access)
+  if (ownLogin()) OF_COMMAND.set(key, credentials)
+  return credentials
+}
+
 /**
  * Provides the credentials and connections for API requests. noderoll manages its own connections, because the library
  * client-node opens a new one for every request.
@@ -40,7 +51,7 @@ export class Credentials {
   #connections: { readonly key: string; readonly dispatcher: Dispatcher } | null = null
   #underWay: Promise<Session> | null = null
 
-  constructor(access: KubernetesAccess, leniency: Leniency = {}) {
+  constructor(access: KubernetesAccess, leniency: Leniency = ownLogin() ?? {}) {
     this.#access = access
     this.#leniency = leniency
   }
@@ -90,9 +101,13 @@ export class Credentials {
     for (const endpoint of this.#access.endpoints) checkServer(endpoint)
     const servers = [cluster.server, ...this.#access.endpoints].map((server) => server.replace(/\/+$/, ''))
     const isUnverified = config instanceof ContextConfig && config.isUnverified
+    const { as, asGroups } = ownLogin() ?? {}
     return {
       servers: [...new Set(servers)],
-      headers: options.headers as Session['headers'],
+      headers: {
+        ...options.headers,
+        ...impersonationOf({ as, 'as-groups': asGroups && [...asGroups] }),
+      } as Session['headers'],
       hasOwnCa: options.ca !== undefined,
       dispatcher: this.#dispatcher(options, cluster.proxyUrl ?? null, isUnverified),
     }

@@ -21,7 +21,7 @@ const ATTEMPT = json(
     bootId: TEXT.nullable(),
     uid: TEXT,
     added: z.object({ labels: VALUES, annotations: VALUES }),
-    // Older noderoll versions do not write the next fields. Ignore invalid values.
+    // A stored mark can lack the next fields. Ignore invalid values.
     before: OFFER.optional().catch(undefined),
     returning: z.record(TEXT, z.array(TEXT)).optional(),
     staying: z.array(TEXT).optional().catch(undefined),

@@ -29,6 +29,11 @@ export const OFFER = z.object({
   staticPods: z.array(TEXT).optional(),
   test: z
     .object({ passed: z.array(z.enum(POD_CHECKS)), alsoPassed: z.array(TEXT).optional(), gap: TEXT.optional() })
+    // 0.12.0 and 0.13.0 stored some passed checks in a second list.
+    .transform(({ passed, alsoPassed = [], ...test }) => ({
+      ...test,
+      passed: POD_CHECKS.filter((check) => passed.includes(check) || alsoPassed.includes(check)),
+    }))
     .optional(),
   broken: z.array(TEXT).optional(),
   daemonSets: z.array(DAEMON_SET).optional(),

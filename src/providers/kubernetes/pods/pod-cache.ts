@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import type { WorkloadId } from '../../../core/model/workload-state.js'
 import { OutageLog } from '../../../core/outages/outage-log.js'
 import { unlessAborted } from '../../../ports/deadline.js'
@@ -5,7 +6,7 @@ import { withSlowReads } from '../../../ports/slow-reads.js'
 import type { Watching } from '../../../ports/watching.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
 import type { KubernetesApi } from '../client/api.js'
-import { list } from '../client/objects.js'
+import { get, list } from '../client/objects.js'
 import { Watch, type WatchEvent } from '../client/watch.js'
 import { NO_TEST_PODS } from '../test-pod/manifest.js'
 import { indexedPod } from './indexed-pod.js'
@@ -24,6 +25,10 @@ const IDLE_MS = 900_000
 /** The header `Date` has whole seconds, and a large response takes time. A smaller difference is no wrong clock. */
 const LEAST_SKEW_MS = 2_000
 
+/** One request returns so many pods, in less than the second that the watch of a quiet cluster needs to catch up. */
+const SHORT_LIST = 500
+const VERSIONED = z.object({ metadata: z.object({ resourceVersion: z.string().nullish() }) })
+
 /** Follows all pods with one watch, so that the cost of a check does not grow with the cluster. */
 export class PodCache {
   readonly #api: KubernetesApi
@@ -35,17 +40,29 @@ export class PodCache {
   #open = new AbortController()
   #heardAtMs = Number.NEGATIVE_INFINITY
   #skewMs = 0
+  #isShort = true
+  #lists = 0
   #idle: NodeJS.Timeout | undefined
 
   constructor(api: KubernetesApi) {
     this.#api = api
   }
 
+  get isLarge(): boolean {
+    return !this.#isShort
+  }
+
+  /** How often it has listed the pods. `onChange` does not report what only a list shows. */
+  get lists(): number {
+    return this.#lists
+  }
+
   async read(freshness: 'now' | 'recent', signal: AbortSignal): Promise<ClusterPods> {
     signal.throwIfAborted()
     clearTimeout(this.#idle)
     this.#idle = setTimeout(() => this.close(), IDLE_MS).unref()
-    if (freshness === 'now' || Date.now() - this.#heardAtMs > SILENT_MS) {
+    const isSilent = (): boolean => Date.now() - this.#heardAtMs > SILENT_MS
+    if (isSilent() || (freshness === 'now' && !(await this.#catchesUp(signal))) || isSilent()) {
       // All waiting callers share one list, so no caller can cancel it.
       this.#listing ??= this.#listAndWatch(this.#open.signal).finally(() => {
         this.#listing = null
@@ -53,6 +70,14 @@ export class PodCache {
       await unlessAborted(this.#listing, signal)
     }
     return this.#index.view(this.#nowMs)
+  }
+
+  async #catchesUp(signal: AbortSignal): Promise<boolean> {
+    const watch = this.#watch
+    if (watch === null || this.#isShort) return false
+    const call = { doing: `read the version of ${WATCHED.what}`, path: WATCHED.path, query: { limit: '1' } }
+    const { metadata } = await get(this.#api, call, VERSIONED, signal)
+    return unlessAborted(watch.reach(Number(metadata.resourceVersion ?? Number.NaN)), signal)
   }
 
   /** Reads a pod of another request with what the watch has learned about the clock of its node. */
@@ -98,6 +123,8 @@ export class PodCache {
     const skewMs = (dateMs ?? Date.now()) - Date.now()
     this.#skewMs = Math.abs(skewMs) < LEAST_SKEW_MS ? 0 : skewMs
     this.#index.replaceAll(items, this.#nowMs())
+    this.#lists++
+    this.#isShort = items.length <= SHORT_LIST
     this.#heardAtMs = Date.now()
     let begins = 0
     this.#watch = new Watch(this.#api, WATCHED, {

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { type PodRecord, podName } from '../../../core/model/pods.js'
 import type { Deadline } from '../../../ports/deadline.js'
 import type { KubernetesApi } from '../client/api.js'
+import { oneLine } from '../client/errors.js'
 import { list } from '../client/objects.js'
 
 const TEXT = z.string().nullish()
@@ -19,6 +20,9 @@ const HELD = /^(?:Multi-Attach error|Waiting for detach) for volume "([^"]+)"/
  */
 const STILL_ATTACHING = /waiting for external-attacher|timeout for volume|desc = context deadline exceeded/
 
+/** Cluster Autoscaler and Karpenter tell a pod that they are adding its node. */
+const NODE_IS_COMING: readonly unknown[] = ['TriggeredScaleUp', 'Nominated']
+
 /** The reasons are from pkg/kubelet/events/event.go of Kubernetes. */
 function isFault({ reason, message }: z.infer<typeof EVENT>): boolean {
   if (reason === 'FailedMount' || reason === 'FailedMapVolume') return !BUSY.test(message ?? '')
@@ -28,12 +32,15 @@ function isFault({ reason, message }: z.infer<typeof EVENT>): boolean {
 
 export async function startFaultOf(api: KubernetesApi, pod: PodRecord, signal: Deadline): Promise<string | null> {
   const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/events`
-  const query = { fieldSelector: `involvedObject.uid=${pod.uid},type=Warning` }
+  const query = { fieldSelector: `involvedObject.uid=${pod.uid},type=${pod.nodeName ? 'Warning' : 'Normal'}` }
   const call = { doing: `list the events of pod ${podName(pod)}`, path, query }
   const { items, dateMs } = await list(api, call, (item) => EVENT.parse(item), signal)
+  if (pod.nodeName === null)
+    return items.some(({ reason }) => NODE_IS_COMING.includes(reason)) ? null : 'FailedScheduling'
   // The first attempts often fail, for example until a CSI driver has registered after the boot.
   const halfLifeMs = (dateMs ?? Date.now()) - ((pod.ageSeconds ?? 0) * 1000) / 2
-  return items.find((event) => Date.parse(event.lastTimestamp ?? '') >= halfLifeMs && isFault(event))?.reason ?? null
+  const fault = items.find((event) => Date.parse(event.lastTimestamp ?? '') >= halfLifeMs && isFault(event))
+  return fault ? [fault.reason, fault.message].flatMap((one) => (one ? oneLine(one) : [])).join(': ') : null
 }
 
 export async function exclusiveVolumesIn(api: KubernetesApi, namespace: string, signal: Deadline): Promise<string[]> {

@@ -27,6 +27,7 @@ const VOLUME = z.object({
     accessModes: z.array(z.string()).nullish(),
     storageClassName: TEXT,
     persistentVolumeReclaimPolicy: TEXT,
+    csi: z.object({ driver: z.string() }).nullish(),
     local: z.object({ path: TEXT }).nullish(),
     hostPath: z.object({ path: TEXT }).nullish(),
   }),
@@ -52,6 +53,7 @@ export function readVolume(item: unknown): VolumeRecord {
     holdsData: (claim !== null || status?.phase === 'Bound') && !isGivenUp,
     ...(status?.phase === 'Released' && { isReleased: true }),
     ...(servesManyNodes(spec.accessModes ?? []) && { servesManyNodes: true }),
+    ...(spec.csi && { driver: spec.csi.driver }),
     isNodePath: Boolean(spec.local ?? spec.hostPath),
     path: (spec.local ?? spec.hostPath)?.path ?? undefined,
     nodeTerms: terms.map(({ matchExpressions, matchFields }) =>

@@ -1,4 +1,4 @@
-// The drains have a record of their own, in the key `drain` of the ConfigMap. Older versions keep it as an unknown key.
+// The drains have a record of their own, in the key `drain` of the ConfigMap.
 
 import { z } from 'zod'
 import type { DrainAccount } from '../../../core/model/node-drain.js'
@@ -20,9 +20,13 @@ const ACCOUNT: z.ZodType<DrainAccount> = z.object({
   waiting: TEXTS,
   staying: TEXTS.optional(),
   elsewhere: TEXTS.optional(),
-  failing: z.array(z.object({ workload: z.string(), pod: z.string(), command: TEXTS })).optional(),
+  failing: z.array(z.object({ workload: z.string(), pod: z.string() })).optional(),
   watched: z.object({ workloads: z.number(), seconds: z.number() }).optional(),
-  doubts: z.array(z.object({ code: z.string(), why: z.string() })).optional(),
+  doubts: z.array(z.object({ code: z.string(), why: z.string(), names: TEXTS.optional() })).optional(),
+  moved: TEXTS.optional(),
+  ignored: TEXTS.optional(),
+  unseenJobs: TEXTS.optional(),
+  untested: TEXTS.optional(),
   command: TEXTS.optional(),
   wayBack: TEXTS.optional(),
 })

@@ -54,7 +54,7 @@ export const LEASE: Kind<Fields, LeaseRecord> = {
   },
 }
 
-/** An older release keeps these fields when it takes the Lease. So they count only for the holder that they name. */
+/** A stored Lease can have these fields from an earlier holder. So they count only for the holder that they name. */
 function signIn(found: Fields | null): SignOfLife | undefined {
   const owner = annotationIn(found, OWNER_KEY, OWNER)
   const at = timeIn(found?.spec?.renewTime)

@@ -26,6 +26,8 @@ const APPLICATIONS = z.object({
   doubtedNodes: TEXTS.optional(),
   remedies: REMEDIES.optional(),
 }) as unknown as z.ZodType<Applications>
+const OTHER_CAUSE = z.object({ workload: z.string(), cause: z.enum(['newTemplate', 'restarted', 'failsElsewhere']) })
+
 const CHANGED_NODE = z.object({
   name: z.string(),
   changes: z.array(z.object({ what: z.string(), from: z.string().nullable(), to: z.string().nullable() })),
@@ -37,7 +39,13 @@ export const LAST_STOP: z.ZodType<StoredStop> = z.object({
   at: z.string(),
   errorKey: z.string(),
   failed: z.array(
-    z.object({ node: z.string(), reason: z.string(), outcome: z.string().optional(), type: z.string().optional() }),
+    z.object({
+      node: z.string(),
+      reason: z.string(),
+      outcome: z.string().optional(),
+      type: z.string().optional(),
+      doubts: z.array(OTHER_CAUSE).optional(),
+    }),
   ),
   changes: z.array(z.object({ pool: z.string(), kind: KIND })).optional(),
   aim: z.string().optional(),

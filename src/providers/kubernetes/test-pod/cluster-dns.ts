@@ -1,39 +1,72 @@
 import { z } from 'zod'
 import type { ClusterDns } from '../../../core/model/test-pod.js'
-import { PortError } from '../../../ports/errors.js'
+import { unlessForbidden } from '../../../ports/errors.js'
 import type { KubernetesApi } from '../client/api.js'
-import { list, understood } from '../client/objects.js'
+import { selectorText } from '../client/label-selector.js'
+import { list, METADATA, understood } from '../client/objects.js'
 
 const TEXT = z.string().nullish()
 const ADDRESS = z.union([z.ipv4(), z.ipv6()]).optional().catch(undefined)
 const CONDITIONS = z.array(z.object({ type: z.string(), status: z.string() })).nullish()
-const POD_OR_SERVICE = z.object({
+const POD = z.object({
   metadata: z.object({ creationTimestamp: TEXT, deletionTimestamp: TEXT }),
-  spec: z.object({ nodeName: TEXT, clusterIP: ADDRESS }),
+  spec: z.object({
+    nodeName: TEXT,
+    containers: z
+      .array(z.object({ ports: z.array(z.object({ name: TEXT, containerPort: z.number() })).nullish() }))
+      .nullish(),
+  }),
   status: z.object({ phase: TEXT, podIP: ADDRESS, conditions: CONDITIONS }).nullish(),
 })
+const SERVICE = z.object({
+  metadata: METADATA.pick({ labels: true }),
+  spec: z.object({
+    clusterIP: ADDRESS,
+    selector: z.record(z.string(), z.string()).nullish(),
+    ports: z.array(z.object({ port: z.number(), targetPort: z.union([z.number(), z.string()]).nullish() })).nullish(),
+  }),
+})
+type Service = z.infer<typeof SERVICE>
 
-/** The names of these objects vary. Most distributions use the first label, and the Helm chart of CoreDNS the second. */
-const query = { labelSelector: 'k8s-app in (kube-dns,coredns)' }
+const DNS_PORT = 53
+const NAMESPACES = ['kube-system', 'openshift-dns'] as const
+/** Most distributions use the first label, and the Helm chart of CoreDNS the second. */
+const USUAL_NAMES = ['kube-dns', 'coredns']
 
+/** Without the right to list Services, it looks for the pods by their usual label. */
 export async function clusterDns(api: KubernetesApi, signal: AbortSignal): Promise<ClusterDns> {
-  const read = async (plural: string): Promise<z.infer<typeof POD_OR_SERVICE>[]> => {
-    const call = { doing: `list the DNS ${plural}`, path: `/api/v1/namespaces/kube-system/${plural}`, query }
-    return (await list(api, call, (item) => understood(item, POD_OR_SERVICE, call.doing), signal)).items
+  const read = async <T>(namespace: string, plural: string, schema: z.ZodType<T>, query = {}): Promise<T[]> => {
+    const call = { doing: `list the DNS ${plural}`, path: `/api/v1/namespaces/${namespace}/${plural}`, query }
+    return (await list(api, call, (item) => understood(item, schema, call.doing), signal)).items
   }
-  const [pods, services] = await Promise.all([
-    read('pods'),
-    read('services').catch((error: unknown) =>
-      error instanceof PortError && error.notAllowed ? [] : Promise.reject(error),
-    ),
-  ])
-  return {
-    service: services.flatMap(({ spec }) => spec.clusterIP ?? [])[0],
-    pods: pods.flatMap(({ metadata, spec: { nodeName: node }, status }) => {
-      const isReady = status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True')
-      const isOver = metadata.deletionTimestamp || status?.phase === 'Failed' || status?.phase === 'Succeeded'
-      const ageSeconds = (Date.now() - Date.parse(metadata.creationTimestamp ?? '')) / 1000
-      return node && !isOver ? { node, ageSeconds, address: isReady ? status?.podIP : undefined } : []
-    }),
+  const withPods = async (namespace: string, service?: Service): Promise<ClusterDns> => {
+    const { clusterIP, selector, ports } = service?.spec ?? {}
+    const labelSelector = selector
+      ? selectorText({ matchLabels: selector, matchExpressions: [] })
+      : `k8s-app in (${USUAL_NAMES})`
+    const target = ports?.find(({ port }) => port === DNS_PORT)?.targetPort ?? DNS_PORT
+    const pods = await read(namespace, 'pods', POD, { labelSelector })
+    return { service: clusterIP, pods: pods.flatMap((pod) => dnsPod(pod, target)) }
   }
+  for (const namespace of NAMESPACES) {
+    const services = await unlessForbidden(read(namespace, 'services', SERVICE), () => [])
+    const reachable = services.filter(({ spec }) => spec.clusterIP !== undefined)
+    const service =
+      reachable.find(({ metadata }) => USUAL_NAMES.includes(metadata.labels?.['k8s-app'] ?? '')) ??
+      reachable.find(({ spec }) => spec.selector && spec.ports?.some(({ port }) => port === DNS_PORT))
+    if (service) return withPods(namespace, service)
+  }
+  return withPods(NAMESPACES[0])
+}
+
+function dnsPod({ metadata, spec, status }: z.infer<typeof POD>, target: number | string): ClusterDns['pods'] {
+  const isReady = status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True')
+  const isOver = metadata.deletionTimestamp || status?.phase === 'Failed' || status?.phase === 'Succeeded'
+  const ageSeconds = (Date.now() - Date.parse(metadata.creationTimestamp ?? '')) / 1000
+  const named = spec.containers?.flatMap(({ ports }) => ports ?? []).find(({ name }) => name === target)
+  const port = typeof target === 'number' ? target : (named?.containerPort ?? DNS_PORT)
+  const address = isReady ? status?.podIP : undefined
+  return spec.nodeName && !isOver
+    ? [{ node: spec.nodeName, ageSeconds, address, ...(port !== DNS_PORT && { port }) }]
+    : []
 }

@@ -22,7 +22,8 @@ export function stateOf({ status }: z.infer<typeof TEST_POD>): TestPodState {
   const failed = POD_CHECKS.filter((check) => lines.includes(`${check} failed`) && !passed.includes(check))
   if (passed.includes('start')) return { kind: 'reported', passed, failed }
   const why = oneLine(status?.reason ?? terminated?.reason ?? waiting?.reason ?? status?.phase ?? 'Pending')
-  if (terminated || status?.phase === 'Failed') return { kind: 'broken', why }
+  if (terminated || status?.phase === 'Failed')
+    return { kind: 'broken', why, ...(status?.reason === 'OutOfpods' && { isFull: true }) }
   return FAILED_PULL.test(why)
     ? { kind: 'cannotPull', why: 'its image cannot be pulled; see verify.testPod.image' }
     : { kind: 'waiting', why }

@@ -135,8 +135,32 @@ describe('a change that lacks only skipped nodes', () => {
     const { changes } = attempts.end({ proof: { isComplete: false } })
     const old = { ...attempts.record, changes: changes.map((one) => ({ ...one, lacksOnlySkipped: true })) }
 
-    attempts.record = { ...recordOf(dataOf(old, {}), 'the record'), lastChange: undefined }
+    attempts.record = { ...recordOf({ ...dataOf(old, {}), version: '1' }, 'the record'), lastChange: undefined }
 
     expect([attempts.changes, attempts.due({ undo: true })]).toEqual([[], ['w-1']])
   })
 })
+
+it.each([
+  ['the old size', 'small', true],
+  ['a size that somebody has chosen', 'huge', false],
+])(
+  'after a node has joined with %s, the same resize keeps the last change for an undo, or replaces it',
+  (_, offering, isKept) => {
+    const attempts = cluster().begin(sized('large'))
+    for (const name of ['w-1', 'w-2', 'w-3']) attempts.change(name, { offering: 'large' })
+    attempts.end({ proof: { isComplete: true } })
+    attempts.members = [...attempts.members, aWorker('w-4', { machine: { offering } })]
+
+    const earlier = { rollout: 'an earlier one', at: '2020-01-01T00:00:00.000Z' }
+    const lastChange = attempts.record.lastChange && { ...attempts.record.lastChange, ...earlier }
+    attempts.record = { ...attempts.record, lastChange }
+
+    attempts.begin(sized('large'))
+
+    expect([
+      lastChange?.pools.worker?.from.offerings,
+      JSON.stringify(attempts.record.lastChange) === JSON.stringify(lastChange),
+    ]).toEqual([['small'], isKept])
+  },
+)

@@ -47,7 +47,7 @@ describe('the choice of machines to replace', () => {
 
   it('VMSS-03 ignores a new machine that has not joined the cluster yet', () => {
     const joining = aNew('w-4', { machine: { power: 'starting', operation: 'creating' }, node: null })
-    const running = [{ machineId: 'id-w-1', node: 'w-1', isDraining: false, surge: true }]
+    const running = [{ machineId: 'id-w-1', node: 'w-1', pool: 'worker', isDraining: false, surge: true }]
 
     expect(chosen([...OLD, joining], { maxSurge: { count: 2 } }, running)).toBe('w-2 surge')
   })

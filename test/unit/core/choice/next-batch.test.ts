@@ -218,7 +218,12 @@ describe('the machine counts of each pool', () => {
 
 describe('the nodes that start while others are running', () => {
   const running = (...names: string[]) =>
-    names.map((name) => ({ machineId: `id-${name}`, node: name, isDraining: false }))
+    names.map((name) => ({
+      machineId: `id-${name}`,
+      node: name,
+      pool: name.startsWith('a') ? 'a' : 'worker',
+      isDraining: false,
+    }))
   const twoPools = ['a', 'b'].map((name) => aPool(name, { settings: LARGE, maxUnavailable: { count: 3 } }))
   const both = [...several(4, aWorker, 'a', { pool: 'a' }), ...several(4, aWorker, 'b', { pool: 'b' })]
   const facts = (members: readonly Member[], overrides: Partial<RolloutFacts> = {}): RolloutFacts =>

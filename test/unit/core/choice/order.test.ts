@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compareNames, inRollOrder } from '../../../../src/core/cluster/order.js'
 import { aControl, anEtcd, aWorker, namesOf } from '../../../support/builders.js'
@@ -14,9 +14,9 @@ describe('the natural sort order of names', () => {
     expect([...expected].reverse().sort(compareNames)).toEqual(expected)
   })
 
-  it('CKS-08 is a total order: different names never compare as equal', () => {
+  it('CKS-08 is a total order: different names never compare as equal', async () => {
     const name = fc.stringMatching(/^[a-c0-2-]{1,6}$/)
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, name, (a, b, c) => {
         expect(Math.sign(compareNames(a, b))).toBe(-Math.sign(compareNames(b, a)) + 0)
         expect(compareNames(a, b) === 0).toBe(a === b)
@@ -51,7 +51,7 @@ describe('the order of a rollout', () => {
     ])
   })
 
-  it('CKS-08 does not depend on the order in which the provider lists machines', () => {
+  it('CKS-08 does not depend on the order in which the provider lists machines', async () => {
     const members = [
       ...['w-1', 'w-2', 'w-10'].map((name) => aWorker(name)),
       ...['cp-1', 'cp-2'].map((name) => aControl(name)),
@@ -59,7 +59,7 @@ describe('the order of a rollout', () => {
     ]
     const expected = namesOf(inRollOrder(members, ['worker'], []))
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(members, { minLength: members.length }), (shuffled) => {
         expect(namesOf(inRollOrder(shuffled, ['worker'], []))).toEqual(expected)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type NextBatch, nextBatch } from '../../../../src/core/choice/next-batch.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
 import {
@@ -226,8 +226,8 @@ export function rollOverlapping({ facts, position }: Fleet, ends: readonly numbe
   return { steps, last: null }
 }
 
-function asRunning({ machineId, node }: BatchNode): RunningNode {
-  return { machineId, node, isDraining: false }
+function asRunning({ machineId, node, pool }: BatchNode): RunningNode {
+  return { machineId, node, pool, isDraining: false }
 }
 
 export function memberOf(facts: RolloutFacts, { machineId }: BatchNode): Member | undefined {
@@ -300,8 +300,8 @@ export const LATE = 1_000
 export const stepsOf = (fleet: Fleet) => rollOut(fleet).steps
 
 /** Checks every batch of many random fleets. If a check fails, fast-check prints the seed and the fleet. */
-export function forEveryBatch(check: (step: Step, fleet: Fleet) => void): void {
-  fc.assert(
+export async function forEveryBatch(check: (step: Step, fleet: Fleet) => void): Promise<void> {
+  await fc.assert(
     fc.property(FLEET, (fleet) => {
       for (const step of stepsOf(fleet)) check(step, fleet)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { onlyWorking } from '../../../../src/core/choice/last-working.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
@@ -34,9 +34,8 @@ const SOUND_FLEET = FLEET.filter((fleet) =>
 )
 
 describe('the batches of a rollout, for random clusters', () => {
-  it('CKS-08, CKS-11 include etcd, control and workers, and nodes to roll, start or return to service', () => {
-    const kinds = fc
-      .sample(FLEET, { numRuns: 200, seed: 1 })
+  it('CKS-08, CKS-11 include etcd, control and workers, and nodes to roll, start or return to service', async () => {
+    const kinds = (await fc.sample(FLEET, { numRuns: 200, seed: 1 }))
       .flatMap(stepsOf)
       .flatMap(({ batch }) =>
         batch.nodes.map((node) => `${batch.recovery ? 'recovery ' : ''}${batch.type} ${node.how}`),
@@ -56,8 +55,8 @@ describe('the batches of a rollout, for random clusters', () => {
     ])
   })
 
-  it('CKS-09 stay within the limit of unavailable nodes, or take down a single node', () => {
-    forEveryBatch(({ facts, batch }) => {
+  it('CKS-09 stay within the limit of unavailable nodes, or take down a single node', async () => {
+    await forEveryBatch(({ facts, batch }) => {
       const down = batch.nodes.filter(takesDown).map((node) => node.machineId)
       const pool = facts.members.filter((member) => member.pool === batch.pool)
       const unavailable = pool.filter((member) => isDown(member) || down.includes(member.machine.id))
@@ -65,8 +64,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-08, CKS-09 contain 1 to 50 workers of one pool, or one control or etcd node', () => {
-    forEveryBatch(({ facts, batch }) => {
+  it('CKS-08, CKS-09 contain 1 to 50 workers of one pool, or one control or etcd node', async () => {
+    await forEveryBatch(({ facts, batch }) => {
       const pools = batch.nodes.map((node) => memberOf(facts, node)?.pool)
       expect(new Set([...pools, batch.pool]).size).toBe(1)
       expect(batch.nodes.length).toBeGreaterThanOrEqual(1)
@@ -74,8 +73,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-11 roll no unmarked node before stopped and marked nodes are recovered or skipped', () => {
-    forEveryBatch(({ facts, batch, skipped }) => {
+  it('CKS-11 roll no unmarked node before stopped and marked nodes are recovered or skipped', async () => {
+    await forEveryBatch(({ facts, batch, skipped }) => {
       if (!batch.nodes.some(takesDown)) return
       const waiting = facts.members.filter(
         (member) => !skipped.has(nameOf(member)) && !staysInQuarantine(facts, member),
@@ -87,8 +86,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-11, CKS-22 stop only running machines, start only stopped ones, and return only marked nodes to service', () => {
-    forEveryBatch(({ facts, batch }) => {
+  it('CKS-11, CKS-22 stop only running machines, start only stopped ones, and return only marked nodes to service', async () => {
+    await forEveryBatch(({ facts, batch }) => {
       for (const node of batch.nodes) {
         const member = memberOf(facts, node)
         const marked = member?.node != null && isMarked(member.node.marks)
@@ -99,8 +98,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-29 change only marked or stopped nodes in pools that are not rolled, and keep their settings', () => {
-    forEveryBatch(({ facts, batch }) => {
+  it('CKS-29 change only marked or stopped nodes in pools that are not rolled, and keep their settings', async () => {
+    await forEveryBatch(({ facts, batch }) => {
       if (isOfRollout(facts, batch.pool)) return
       for (const node of batch.nodes) {
         const marks = memberOf(facts, node)?.node?.marks ?? NO_MARKS
@@ -110,8 +109,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-00, CKS-25 contain only nodes of pools, and no skipped nodes', () => {
-    forEveryBatch(({ facts, batch, skipped }) => {
+  it('CKS-00, CKS-25 contain only nodes of pools, and no skipped nodes', async () => {
+    await forEveryBatch(({ facts, batch, skipped }) => {
       for (const node of batch.nodes) {
         const member = memberOf(facts, node)
         expect(member && nameOf(member)).toBe(batchNodeName(node))
@@ -121,8 +120,8 @@ describe('the batches of a rollout, for random clusters', () => {
     })
   })
 
-  it('CKS-04, CKS-11, CKS-14 stop no node that must keep running, and start none that must stay off', () => {
-    forEveryBatch(({ facts, batch }) => {
+  it('CKS-04, CKS-11, CKS-14 stop no node that must keep running, and start none that must stay off', async () => {
+    await forEveryBatch(({ facts, batch }) => {
       const counts = (type: string) => facts.members.filter((member) => member.type === type).length
       const external = counts('etcd') > 0
       const controls = counts('control') + facts.outsiders.length
@@ -138,8 +137,8 @@ describe('the batches of a rollout, for random clusters', () => {
 })
 
 describe('a complete rollout, for random clusters', () => {
-  it('CKS-22, CKS-24 changes each node at most once, and leaves only skipped and quarantined nodes unfinished', () => {
-    fc.assert(
+  it('CKS-22, CKS-24 changes each node at most once, and leaves only skipped and quarantined nodes unfinished', async () => {
+    await fc.assert(
       fc.property(FLEET, (fleet) => {
         const { steps, end, last } = rollOut(fleet)
         const names = steps.flatMap((step) => step.batch.nodes.map(batchNodeName))
@@ -160,8 +159,8 @@ describe('a complete rollout, for random clusters', () => {
     )
   })
 
-  it('CKS-08 orders etcd, control, then worker pools among starts, among recoveries, and among other changes', () => {
-    fc.assert(
+  it('CKS-08 orders etcd, control, then worker pools among starts, among recoveries, and among other changes', async () => {
+    await fc.assert(
       fc.property(FLEET, (fleet) => {
         const steps = stepsOf(fleet)
         const stages = steps.map(({ batch }) => (batch.recovery ? (batch.nodes.some(takesDown) ? 1 : 0) : 2))
@@ -177,8 +176,8 @@ describe('a complete rollout, for random clusters', () => {
     )
   })
 
-  it('CKS-08 rolls the nodes of a pool by name, except for nodes that must go last', () => {
-    fc.assert(
+  it('CKS-08 rolls the nodes of a pool by name, except for nodes that must go last', async () => {
+    await fc.assert(
       fc.property(SOUND_FLEET, (fleet) => {
         const ordinary = stepsOf(fleet).filter(({ batch }) => !batch.recovery)
         for (const pool of fleet.facts.pools) {
@@ -196,8 +195,8 @@ describe('a complete rollout, for random clusters', () => {
     )
   })
 
-  it('CKS-22 rolls the nodes in the order of the plan', () => {
-    fc.assert(
+  it('CKS-22 rolls the nodes in the order of the plan', async () => {
+    await fc.assert(
       fc.property(SOUND_FLEET, (fleet) => {
         const happens = stepsOf(fleet).flatMap(({ batch }) => batch.nodes.map(batchNodeName))
         const planned = planRollout(fleet.facts, fleet.position).groups.flatMap(({ works }) =>
@@ -209,8 +208,8 @@ describe('a complete rollout, for random clusters', () => {
     )
   })
 
-  it('CKS-22 continues with the same nodes if it is started again after any batch', () => {
-    fc.assert(
+  it('CKS-22 continues with the same nodes if it is started again after any batch', async () => {
+    await fc.assert(
       fc.property(FLEET, (fleet) => {
         for (const { facts, batch } of stepsOf(fleet)) {
           // Reverse `members`, because the API server and the provider can return nodes and machines in any order.
@@ -224,14 +223,14 @@ describe('a complete rollout, for random clusters', () => {
     )
   })
 
-  it('CKS-11 waits while a machine that is not skipped is changing', () => {
+  it('CKS-11 waits while a machine that is not skipped is changing', async () => {
     const onItsWay = fc.constantFrom(
       { power: 'starting' as const },
       { power: 'stopping' as const },
       { power: 'unknown' as const },
       { power: 'stopped' as const, operation: 'resize' },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         FLEET.filter(({ facts }) => facts.members.length > 0),
         onItsWay,
@@ -253,8 +252,10 @@ describe('a complete rollout, for random clusters', () => {
 
 describe('a rollout that refills free slots, for random clusters', () => {
   /** Runs `check` for every batch of many random rollouts, in which the nodes finish in random order. */
-  function forEveryStart(check: (step: ReturnType<typeof rollOverlapping>['steps'][number]) => void): void {
-    fc.assert(
+  async function forEveryStart(
+    check: (step: ReturnType<typeof rollOverlapping>['steps'][number]) => void,
+  ): Promise<void> {
+    await fc.assert(
       fc.property(FLEET, fc.array(fc.nat(), { minLength: 1 }), (fleet, ends) => {
         for (const step of rollOverlapping(fleet, ends).steps) check(step)
       }),
@@ -262,8 +263,8 @@ describe('a rollout that refills free slots, for random clusters', () => {
     )
   }
 
-  it('CKS-09 stays within the limit of unavailable nodes, or changes a single node', () => {
-    forEveryStart(({ facts, batch, running }) => {
+  it('CKS-09 stays within the limit of unavailable nodes, or changes a single node', async () => {
+    await forEveryStart(({ facts, batch, running }) => {
       const changing = [...running, ...batch.nodes.filter(takesDown)].map((node) => node.machineId)
       const pool = facts.members.filter((member) => member.pool === batch.pool)
       const unavailable = pool.filter((member) => isDown(member) || changing.includes(member.machine.id))
@@ -272,16 +273,16 @@ describe('a rollout that refills free slots, for random clusters', () => {
     })
   })
 
-  it('CKS-08, CKS-11 starts more nodes only beside workers of the same pool, and recovers nodes alone', () => {
-    forEveryStart(({ batch, running }) => {
+  it('CKS-08, CKS-11 starts more nodes only beside workers of the same pool, and recovers nodes alone', async () => {
+    await forEveryStart(({ batch, running }) => {
       if (running.length === 0) return
       expect(batch).toMatchObject({ type: 'worker', recovery: false, overlaps: true })
       expect(running.map(({ pool }) => pool)).toEqual(running.map(() => batch.pool))
     })
   })
 
-  it('CKS-22 rolls the same nodes as a rollout that waits for each batch, each of them once', () => {
-    fc.assert(
+  it('CKS-22 rolls the same nodes as a rollout that waits for each batch, each of them once', async () => {
+    await fc.assert(
       fc.property(FLEET, fc.array(fc.nat(), { minLength: 1 }), (fleet, ends) => {
         const { steps, last } = rollOverlapping(fleet, ends)
         const names = steps.flatMap(({ batch }) => batch.nodes.map(batchNodeName))

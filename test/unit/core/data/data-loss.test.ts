@@ -5,6 +5,7 @@ import { sayFinding } from '../../../../src/core/findings/finding.js'
 import { listsOf } from '../../../../src/core/findings/lists.js'
 import { readVolume } from '../../../../src/providers/kubernetes/pods/volume-record.js'
 import { aPod, aWorker, inGroup, OLD_IMAGE, OLD_KUBELET, onHost } from '../../../support/builders.js'
+import { withSentences } from '../../../support/plan-sentences.js'
 import { aVolume, onlyWhere } from '../../../support/rollout/local-volumes.js'
 
 const HOST = 'kubernetes.io/hostname'
@@ -63,7 +64,7 @@ it.each([
   ['etcd members', { etcdMembers: true }, [VOLUME], [MEMBER]],
 ])('refuses all other losses if the spec gives up %s', (_, accepted, refusals, warnings) => {
   expect(
-    listsOf(dataVerdict(HELD, { volumes: [], storageClasses: [], etcdMembers: false, ...accepted })),
+    withSentences(listsOf(dataVerdict(HELD, { volumes: [], storageClasses: [], etcdMembers: false, ...accepted }))),
   ).toMatchObject({
     refusals,
     warnings,

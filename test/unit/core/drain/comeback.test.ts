@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sureOfRoom } from '../../../../src/core/capacity/sure-room.js'
 import { costOfDrain, mayDrainTogether } from '../../../../src/core/choice/room.js'
@@ -176,7 +176,7 @@ it('a few large pods do not make a roomy cluster look full', () => {
   expect(drain(pods, [7, 7, 7]).unsure).toEqual([])
 })
 
-it('a pod that is sure of room finds it after any placement of the others', () => {
+it('a pod that is sure of room finds it after any placement of the others', async () => {
   const size = (max: number) => fc.record({ cpu: fc.nat(max), memoryMiB: fc.nat(max) })
   const others = fc.array(fc.tuple(size(4), fc.nat()), { maxLength: 6 })
   const property = fc.property(size(4), others, fc.array(size(8), { maxLength: 3 }), (requests, rivals, sizes) => {
@@ -192,5 +192,5 @@ it('a pod that is sure of room finds it after any placement of the others', () =
     }
     expect(rooms.some((room) => mayFit(pod, room))).toBe(true)
   })
-  fc.assert(property, { numRuns: 2_000 })
+  await fc.assert(property, { numRuns: 2_000 })
 })

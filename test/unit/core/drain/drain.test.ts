@@ -39,45 +39,45 @@ describe('node drain', () => {
       'CKS-16 a DaemonSet with the same name in another namespace does not count',
       { ...daemon, namespace: 'other' },
       STRICT,
-      'refuse: belongs to the deleted DaemonSet other/logs, and drain.barePods is "refuse"',
+      'refuse: barePod: belongs to the deleted DaemonSet other/logs',
     ],
     [
       'CKS-16 a pod of a deleted DaemonSet is refused',
       orphan,
       STRICT,
-      'refuse: belongs to the deleted DaemonSet shop/deleted, and drain.barePods is "refuse"',
+      'refuse: barePod: belongs to the deleted DaemonSet shop/deleted',
     ],
-    ['B02 the drain waits for a terminating pod', terminating, STRICT, 'wait: is terminating'],
+    ['B02 the drain waits for a terminating pod', terminating, STRICT, 'wait: terminating'],
     [
       'B02 the drain reports the finalizers of a terminating pod',
       { ...terminating, finalizers: ['a/b', 'c/d'] },
       STRICT,
-      'wait: is terminating, blocked by finalizer a/b, c/d',
+      'wait: terminating, blocked by finalizer a/b, c/d',
     ],
     [
       'B02 a terminating pod without a controller is not refused',
       { ...terminating, ...bare },
       STRICT,
-      'wait: is terminating',
+      'wait: terminating',
     ],
     [
       'B02 a terminating pod with an emptyDir is not refused',
       { ...terminating, emptyDir: true },
       STRICT,
-      'wait: is terminating',
+      'wait: terminating',
     ],
     [
       'B02 a finished pod is not evicted again while it is terminating',
       { ...terminating, ...finished },
       STRICT,
-      'wait: is terminating',
+      'wait: terminating',
     ],
     ['B02 the drain does not wait for a terminating pod of a DaemonSet', { ...terminating, ...daemon }, STRICT, 'skip'],
     [
       'B02 a terminating pod of a deleted DaemonSet is not refused',
       { ...terminating, ...orphan },
       STRICT,
-      'wait: is terminating',
+      'wait: terminating',
     ],
     [
       'CKS-16 a finished pod without a controller and with an emptyDir is evicted',
@@ -90,21 +90,21 @@ describe('node drain', () => {
       'CKS-16 a pod without a controller is refused',
       bare,
       STRICT,
-      'refuse: has no controller that would create it again, and drain.barePods is "refuse"',
+      'refuse: barePod: has no controller that would create it again',
     ],
     ['CKS-16 a pod without a controller is evicted if the spec allows it', bare, LENIENT, 'evict'],
     [
       'CKS-16 a pod with an emptyDir is refused',
       { emptyDir: true },
       STRICT,
-      'refuse: stores data in an emptyDir volume, and drain.emptyDir is "refuse"',
+      'refuse: data: would lose the data in a folder (emptyDir)',
     ],
     ['CKS-16 a pod with an emptyDir is evicted if the spec allows it', { emptyDir: true }, LENIENT, 'evict'],
     [
       'CKS-16 drain.emptyDir: delete does not allow the eviction of bare pods',
       { ...bare, emptyDir: true },
       { ...STRICT, emptyDir: 'delete' },
-      'refuse: has no controller that would create it again, and drain.barePods is "refuse"',
+      'refuse: barePod: has no controller that would create it again',
     ],
     [
       'CKS-16 a pod that drain.skip selects stays, even while it is terminating',
@@ -122,7 +122,7 @@ describe('node drain', () => {
       'CKS-16 a pod that drain.waitCompleted selects is not evicted while it runs',
       { ...bare, labels: { keep: 'yes' }, emptyDir: true },
       { ...STRICT, waitCompleted: [KEEP] },
-      'wait: is still running (drain.waitCompleted)',
+      'wait: still running (drain.waitCompleted)',
     ],
     [
       'CKS-16 a pod that drain.waitCompleted selects is evicted when it has finished',
@@ -140,32 +140,28 @@ describe('node drain', () => {
       'B02 the drain still waits for a pod after exactly drain.skipWaitForDelete',
       terminating,
       { ...STRICT, skipWaitForDeleteSeconds: 100 },
-      'wait: is terminating',
+      'wait: terminating',
     ],
     [
       'B02 drain.skipWaitForDelete starts after the grace period of the pod',
       { terminating: true, deletionAgeSeconds: 3_000, overdueSeconds: 0 },
       { ...STRICT, skipWaitForDeleteSeconds: 99 },
-      'wait: is terminating',
+      'wait: terminating',
     ],
     [
       'B02 drain.unreachableWait does not apply if the node is ready',
       { ...terminating, deletionAgeSeconds: 301 },
       STRICT,
-      'wait: is terminating',
+      'wait: terminating',
     ],
   ])('%s', (_, pod, policy, expected) => {
     expect(said(podVerdict(aPod(pod), policy, FACTS))).toBe(expected)
   })
 
   it.each<[number, number, string]>([
-    [300, 3_000, 'wait: is terminating'],
-    [3_000, 300, 'wait: is terminating'],
-    [
-      301,
-      301,
-      'skip: terminating for longer than drain.unreachableWait, and the kubelet did not report during this time',
-    ],
+    [300, 3_000, 'wait: terminating'],
+    [3_000, 300, 'wait: terminating'],
+    [301, 301, 'skip: terminating for over 300 s, and the kubelet did not report during this time'],
   ])(
     'B02 a pod has been terminating for %i s, and its kubelet has been silent for %i s: %s',
     (deletionAgeSeconds, silentSeconds, expected) => {

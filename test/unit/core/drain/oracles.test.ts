@@ -46,7 +46,7 @@ interface KubectlOptions {
 
 const FILTER_ROWS = fixture<{ rows: Row[] }>('drain-verdicts.json').rows.filter(({ kind }) => kind === 'filter')
 
-/** Test cases of other tools for which noderoll deliberately makes a different decision. See also docs/drain.md. */
+/** Test cases of other tools for which noderoll deliberately makes a different decision. See also docs/applications.md. */
 const WE_DIFFER: Record<string, { verdict: string; because: string }> = {
   'KUBECTL-45': {
     verdict: 'wait',

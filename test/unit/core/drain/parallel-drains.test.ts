@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { DrainOwner } from '../../../../src/activities/drain/drain-owner.js'
 import type { Evictions } from '../../../../src/activities/drain/evictions.js'
@@ -20,7 +20,7 @@ const STORY = fc.record({
   places: fc.array(fc.constantFrom(...DRAINED), { minLength: 2, maxLength: 9 }),
   drains: fc.tuple(DRAIN, DRAIN, DRAIN),
   isDeployed: fc.boolean(),
-  dice: fc.infiniteStream(fc.noBias(fc.nat(99))),
+  dice: fc.iterator(fc.noBias(fc.nat(99)), { minLength: Number.POSITIVE_INFINITY }),
 })
 
 afterEach(() => {
@@ -79,8 +79,8 @@ async function drain(
 
 it('keeps a workload within its limit in each order of three drains, lost workers, refusals and a deploy', async () => {
   vi.useFakeTimers()
-  const property = fc.asyncProperty(STORY, async ({ id, places, drains, isDeployed, dice }) => {
-    const roll = (): number => dice.next().value
+  const property = fc.property(STORY, async ({ id, places, drains, isDeployed, dice }) => {
+    const roll = (): number => dice.next().value ?? 0
     vi.spyOn(Math, 'random').mockImplementation(() => roll() / 100)
     const model = new PodModel(id, places, roll)
 

@@ -33,10 +33,10 @@ describe('the reasons that a drain reports while it waits', () => {
         standing('a', { kind: 'queued' }),
         standing('b', { kind: 'asked' }),
         standing('c', { kind: 'due' }),
-        standing('d', { kind: 'waits', why: 'is terminating' }),
+        standing('d', { kind: 'waits', why: 'terminating' }),
         standing('e', { kind: 'later', why: 'too many requests' }),
         standing('f', heldBy('shop/web', 20)),
-        standing('g', { kind: 'overruled', why: 'is protected by more than one budget (shop/p, shop/q)' }),
+        standing('g', { kind: 'overruled', why: 'protected by more than one budget (shop/p, shop/q)' }),
         standing('h', { kind: 'failed', why: 'Could not evict pod shop/h: no.' }),
       ]),
     ).toEqual([
@@ -47,12 +47,12 @@ describe('the reasons that a drain reports while it waits', () => {
       'pod shop/d is terminating',
       'pod shop/b is being evicted',
       'pod shop/c will be evicted next',
-      'pod shop/a will be evicted after an earlier group of pods (drain.order; by default, critical pods go last)',
+      'pod shop/a will be evicted after an earlier group of pods (by default, critical pods go last)',
     ])
   })
 
   it('CKS-16 combine many pods into one sentence with the first ten names', () => {
-    const many = Array.from({ length: 12 }, (_, n) => standing(`p${n}`, { kind: 'waits', why: 'is terminating' }))
+    const many = Array.from({ length: 12 }, (_, n) => standing(`p${n}`, { kind: 'waits', why: 'terminating' }))
 
     expect(sayWaits(many)).toEqual([
       '12 pods are terminating: shop/p0, shop/p1, shop/p2, shop/p3, shop/p4, shop/p5, shop/p6, shop/p7, shop/p8, shop/p9 and 2 more',
@@ -99,7 +99,7 @@ describe('deleting a pod despite its PodDisruptionBudget', () => {
     ['no pod before drain.force.drainOlderThan', [standing('a', HELD)], 599, undefined],
     ['no pod that is younger than drain.force.podOlderThan', [standing('a', HELD, 49)], 600, undefined],
     ['no pod with an unknown age', [standing('a', HELD, null)], 600, undefined],
-    ['no pod that is terminating', [standing('a', { kind: 'waits', why: 'is terminating' })], 600, undefined],
+    ['no pod that is terminating', [standing('a', { kind: 'waits', why: 'terminating' })], 600, undefined],
     [
       'no pod that two budgets protect, because an administrator must fix this',
       [standing('a', { kind: 'overruled', why: '' })],

@@ -5,6 +5,7 @@ import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js
 import type { DrainPolicy } from '../../../../src/core/model/spec.js'
 import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
 import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { warningsOf } from '../../../support/plan-sentences.js'
 
 const WEB = { namespace: 'shop', matchLabels: { app: 'web' }, matchExpressions: [] }
 const POD = aPod({ labels: { app: 'web' } })
@@ -106,7 +107,7 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
 
   const found = listsOf(blockingBudgets(drained, budgets, { ...DRAIN_POLICY, ...changes }))
 
-  expect(found.warnings).toHaveLength(warnings)
+  expect(warningsOf(found)).toHaveLength(warnings)
   expect(found.predictedFailures.map(({ why }) => why)).toEqual(failures)
 })
 

@@ -8,7 +8,7 @@ import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
 import type { DrainPolicy } from '../../../../src/core/model/spec.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { emptyDirPathsOf } from '../../../../src/providers/kubernetes/pods/written-volume.js'
+import { dataPlacesOf } from '../../../../src/providers/kubernetes/pods/written-volume.js'
 import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.js'
 import { withoutPauses } from '../../../support/without-pauses.js'
 
@@ -255,7 +255,7 @@ describe('the impact of a plan', () => {
     ['on a node that stays', SECOND, {}, null],
     ['of a finished pod', { phase: 'Succeeded', ready: false }, {}, null],
     ['of a DaemonSet', AGENT, {}, null],
-    ['of a DaemonSet on a disk that is erased', AGENT, { erasesDisk: true }, 'shop/agent will lose the data'],
+    ['of a DaemonSet on a disk that is erased', AGENT, { erasesDisk: true }, null],
   ])('an emptyDir %s', (_, pod, drain, line) => {
     const pods = [{ emptyDir: true, emptyDirPaths: ['/tmp', '/data'], ...pod }, OTHER_AGENT]
 
@@ -273,17 +273,6 @@ describe('the impact of a plan', () => {
     ]
     const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}`, readOnly: name === 'config' }))
 
-    expect(emptyDirPathsOf({ volumes, containers: [{ volumeMounts }] })).toEqual(['/data'])
-  })
-
-  it('names the setting that lets a pod with an emptyDir go', () => {
-    const lines = impactOf(
-      [{ name: 'cache-0', emptyDir: true }],
-      {},
-      {},
-      { policy: { ...DRAIN_POLICY, emptyDir: 'refuse' } },
-    )
-
-    expect(lines).toContainEqual(expect.stringMatching(/pod shop\/cache-0 .*set drain\.emptyDir to "delete" \(risk/))
+    expect(dataPlacesOf({ volumes, containers: [{ volumeMounts }] }).emptyDirPaths).toEqual(['/data'])
   })
 })

@@ -4,12 +4,15 @@ import type { VolumeRecord } from '../../../../src/core/drain/volumes.js'
 import {
   deschedulerFindings,
   doubtsAfterMove,
-  doubtsInPlan,
-  type MoveFacts,
-  type PodTemplate,
+  knownDoubts,
+  unseenJobs,
 } from '../../../../src/core/forecast/move-doubts.js'
+import { withRuns } from '../../../../src/core/forecast/new-nodes.js'
+import type { MoveFacts } from '../../../../src/core/forecast/old-nodes.js'
 import { DRAIN_MARK } from '../../../../src/core/model/drain-mark.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
+import type { StoredDrain } from '../../../../src/core/model/node-drain.js'
+import type { PodTemplate } from '../../../../src/core/model/pod-template.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
@@ -27,21 +30,58 @@ const agent = (nodeName: string, more?: Partial<PodRecord>): PodRecord =>
   aPod({ nodeName, uid: nodeName, controller: { apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'agent' }, ...more })
 const crashed = (ranSeconds: number, upSeconds: number): PodRecord =>
   web({ ageSeconds: 90_000, crash: { count: 1, ranSeconds, upSeconds, beganSeconds: ranSeconds + upSeconds } })
-const cronJob = (more?: Partial<PodTemplate>): PodTemplate => ({
-  ...{ id: 'CronJob shop/backup', isActive: true, images: [], nodeTerms: [], tolerations: [] },
-  ...more,
+const OF_JOB = {
+  runsToEnd: true,
+  controller: { apiVersion: 'batch/v1', kind: 'Job', name: 'backup-29000000' },
+} as const
+const cronJob = ({ isActive = true, images = [], ...pod }: Partial<PodRecord & PodTemplate> = {}): PodTemplate => ({
+  ...{ id: 'CronJob shop/backup', isActive, images },
+  pod: aPod({ ...OF_JOB, nodeName: null, ...pod }),
 })
+const idle = (pod: Partial<PodRecord>): PodTemplate => ({
+  ...cronJob(),
+  id: 'StatefulSet shop/db',
+  isActive: false,
+  pod: web({ ...pod, nodeName: null }),
+})
+const FOR_NEW = { nodeTerms: [{ matchLabels: { pool: 'new' }, matchExpressions: [] }] }
+const PENDING = { nodeName: null, ready: false, phase: 'Pending', whyNotReady: 'Unschedulable' } as const
+const GPU = { extendedResources: ['nvidia.com/gpu'] }
+const WITH_GPU = { resources: { 'nvidia.com/gpu': 1 } }
+const HOST_FILES = { hostPaths: ['/mnt/disks/ssd0'] }
+const TOLERATES_ALL = { tolerations: [{ key: '', operator: 'Exists', value: '', effect: '' }] }
+const teamTaint = (value: string): Partial<NodeRecord> => ({
+  taints: ['team:NoSchedule'],
+  taintValues: { 'team:NoSchedule': value },
+})
+const OF_TEAM = { tolerations: [{ key: 'team', operator: 'Equal', value: 'a', effect: 'NoSchedule' }] }
 const volume = (more?: Partial<VolumeRecord>): VolumeRecord => ({
   ...{ name: 'pv', zones: [], storageClass: '', holdsData: true, claim: { namespace: 'shop', name: 'data' } },
   ...{ ...FOR_OLD, isNodePath: false },
   ...more,
 })
 
-type Case = Partial<Pick<MoveFacts, 'nodes' | 'templates' | 'volumes'>> & { readonly pods?: readonly PodRecord[] }
+type Case = Partial<Pick<MoveFacts, 'nodes' | 'templates' | 'volumes'>> & {
+  readonly pods?: readonly PodRecord[]
+  readonly drain?: StoredDrain
+}
 
-function factsOf({ nodes = [old(), fresh()], pods = [web()], templates = [], volumes = [] }: Case): MoveFacts {
-  const roles = rolesIn(nodes, { selector: 'pool=old', to: 'pool=new' })
-  return { ...roles, nodes, pods: new ListedPods(pods), workloads: DEFAULT_POLICY, templates, volumes }
+function factsOf({ nodes = [old(), fresh()], pods = [web()], templates = [], volumes = [], ...more }: Case): MoveFacts {
+  const drain = { selector: 'pool=old', to: 'pool=new', ...more.drain }
+  return {
+    ...rolesIn(nodes, drain),
+    drain,
+    nodes,
+    pods: new ListedPods(pods),
+    workloads: DEFAULT_POLICY,
+    templates,
+    volumes,
+  }
+}
+
+function verdictOf(one: Case) {
+  const facts = factsOf(one)
+  return doubtsAfterMove(facts, { drain: facts.drain, moved: ['ReplicaSet shop/web'], down: [], seconds: MOVE_SECONDS })
 }
 
 /** The pod of a DaemonSet names its node in its affinity, and has no `nodeName` until it fits. */
@@ -92,16 +132,86 @@ it.each<[string, Case, string[]]>([
   ['a released volume of the old pool', { volumes: [volume({ isReleased: true })] }, []],
   ['files that a pod has left', { nodes: [old({ annotations: WITH_FILES }), fresh()] }, ['dataOnOldNodes']],
   ['an old control-plane node', { nodes: [old({ controlPlane: true }), fresh()] }, ['controlPlane']],
+  [
+    'a CronJob that needs the GPU of an old node',
+    { nodes: [old(WITH_GPU), fresh()], templates: [cronJob(GPU)] },
+    ['selectsOldNodes'],
+  ],
+  [
+    'a CronJob that finds a GPU on a new node',
+    { nodes: [old(WITH_GPU), fresh(WITH_GPU)], templates: [cronJob(GPU)] },
+    [],
+  ],
+  ['a CronJob that no node could ever run', { templates: [cronJob(GPU)] }, []],
+  [
+    'a CronJob that is larger than each new node',
+    { nodes: [old({ cpu: 8 }), fresh()], templates: [cronJob({ requests: { cpu: 6, memoryMiB: 0 } })] },
+    ['selectsOldNodes'],
+  ],
+  [
+    'another value of a tolerated taint',
+    { nodes: [old(), fresh(teamTaint('b'))], templates: [cronJob(OF_TEAM)] },
+    ['selectsOldNodes'],
+  ],
+  ['the value of a tolerated taint', { nodes: [old(), fresh(teamTaint('a'))], templates: [cronJob(OF_TEAM)] }, []],
+  ['a Pending Job for the old pool', { pods: [web({ ...OF_JOB, ...PENDING, ...FOR_OLD })] }, ['selectsOldNodes']],
+  ['a Pending Job that a new node can run', { pods: [web({ ...OF_JOB, ...PENDING })] }, []],
+  ['a Pending placeholder', { pods: [web({ ...PENDING, ...FOR_OLD, priority: -1 })] }, []],
+  ['a job that has only failed on the new nodes', { drain: { failedJobs: ['shop/backup'] } }, ['jobFailsOnNewNode']],
+  [
+    'a new pool that never had a node',
+    { nodes: [old(), aNode('x-1')], pods: [web({ nodeName: 'x-1' })] },
+    ['noNewNode'],
+  ],
+  ['an operator that returns to a cordoned node', { pods: [web({ ...TOLERATES_ALL, nodeName: 'w-1' })] }, []],
+  [
+    'such an operator for the old pool',
+    { pods: [web({ ...TOLERATES_ALL, ...FOR_OLD, nodeName: 'w-1' })] },
+    ['podOnOldNode'],
+  ],
+  ["a DaemonSet's data", { pods: [agent('w-1', HOST_FILES), agent('n-1', HOST_FILES)] }, ['dataOnOldNodes']],
+  [
+    'a retained volume on an old node',
+    { volumes: [volume({ isReleased: true, isNodePath: true })] },
+    ['dataOnOldNodes'],
+  ],
+  ['a database with a hostPath that is scaled to 0', { templates: [idle(HOST_FILES)] }, ['dataOnOldNodes']],
+  ['a CronJob that writes to a hostPath', { templates: [cronJob(HOST_FILES)] }, ['dataOnOldNodes']],
+  ['an idle workload with a hostPath on the new pool', { templates: [idle({ ...HOST_FILES, ...FOR_NEW })] }, []],
   ['no right to list CronJobs', { templates: null }, ['unchecked']],
   ['no right to list volumes', { volumes: null }, ['unchecked']],
 ])('judges %s', (_, one, codes) => {
-  const doubts = doubtsAfterMove(factsOf(one), ['ReplicaSet shop/web'], [], MOVE_SECONDS)
+  expect(verdictOf(one).doubts.map(({ code }) => code)).toEqual(codes)
+})
 
-  expect(doubts.map(({ code }) => code)).toEqual(codes)
+it('dismisses only the doubts about an ignored workload, and lists it', () => {
+  const one = { pods: [web(), agent('w-1')], templates: [cronJob(FOR_OLD)] }
+
+  expect(verdictOf({ ...one, drain: { ignore: ['shop/ag*', 'shop/web'] } })).toEqual({
+    doubts: [expect.objectContaining({ code: 'selectsOldNodes', names: ['shop/backup'] })],
+    ignored: ['shop/agent'],
+  })
+})
+
+it('a job fails on the new nodes only until one of its runs has succeeded there', () => {
+  const run = (node: string, hasSucceeded: boolean) => ({ job: 'shop/backup', node, hasSucceeded })
+  const failed = withRuns({}, [run('n-1', false), run('w-1', true)], [fresh()])
+
+  expect(failed.failedJobs).toEqual(['shop/backup'])
+  expect(withRuns(failed, [run('n-1', true), run('n-1', false)], [fresh()]).failedJobs).toEqual([])
+})
+
+it('names a CronJob until it has run on a new node, unless it is suspended', () => {
+  const unseen = (template: PodTemplate, drain: StoredDrain): string[] =>
+    unseenJobs(factsOf({ templates: [template] }), drain)
+
+  expect(unseen(cronJob(), {})).toEqual(['shop/backup'])
+  expect(unseen(cronJob(), { succeededJobs: ['shop/backup'] })).toEqual([])
+  expect(unseen(cronJob({ isActive: false }), {})).toEqual([])
 })
 
 it('the plan names a lasting doubt only if it knows a new node', () => {
-  const codesOf = (one: Case): string[] => doubtsInPlan(factsOf(one)).map(({ code }) => code)
+  const codesOf = (one: Case): string[] => knownDoubts(factsOf(one)).doubts.map(({ code }) => code)
   const known = { pods: [agent('w-1'), web({ nodeName: 'w-1' })], templates: [cronJob()], volumes: null }
 
   expect(codesOf(known)).toEqual(['daemonSetOnlyOnOld', 'unchecked'])
@@ -115,4 +225,13 @@ it.each([
   ['registry.example/descheduler/exporter:1', true, 0],
 ])('with the image %s, active: %s, it finds %i descheduler', (image, isActive, count) => {
   expect(deschedulerFindings([cronJob({ images: ['sidecar', image], isActive })])).toHaveLength(count)
+})
+
+it('says why the new nodes do not suit a pod, and not why a third one does not', () => {
+  const nodes = [old(), fresh(), aNode('c-1', { taints: ['control:NoSchedule'] })]
+  const nodeTerms = [
+    { matchLabels: {}, matchExpressions: [{ key: 'pool', operator: 'NotIn', values: ['new'] } as const] },
+  ]
+
+  expect(verdictOf({ nodes, templates: [idle({ nodeTerms })] }).doubts[0]?.why).toContain('its node selector')
 })

@@ -58,7 +58,7 @@ it.each<[string, PodRecord[], PlannedDrain, string[], Partial<ImpactFacts>?]>([
     'a Pending pod is a twin',
     [...FULL, podOf('a-2', null, 2, PENDING)],
     REBOOTS,
-    ['rollout: Deployment shop/b$', 'a will be down', 'b may be down'],
+    ['the job: Deployment shop/b$', 'a will be down', 'b may be down'],
   ],
   ['a Pending pod fits no node', [...FULL, podOf('api', null, 9, PENDING)], GROWS, ['a will be down']],
   [

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import {
   closeChange,
   type DrainEnd,
@@ -6,7 +6,7 @@ import {
   endChange,
   isLeftByRollout,
 } from '../../../../src/core/marks/drain.js'
-import { DRAIN_MARK, drainMarkOf, isEmptied } from '../../../../src/core/model/drain-mark.js'
+import { DRAIN_MARK, drainMarkOf, filesLeftOn, isEmptied } from '../../../../src/core/model/drain-mark.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../../../../src/core/model/node.js'
 import { ACTED, aNode, anAttempt, CORDONED_BY_US, FAILED, someMarks } from '../../../support/builders.js'
 
@@ -31,6 +31,7 @@ const STOPPED = ended(emptied(closed(OPEN, true)), 'stopped')
 it.each<[string, NodeRecord, DrainEnd, isCordoned: boolean, isProtected: boolean]>([
   ['a drain that is done leaves only the cordon', emptied(closed(OPEN)), 'done', true, false],
   ['a stop keeps an emptied node', emptied(closed(OPEN)), 'stopped', true, false],
+  ['a stop for a failing pod returns an emptied node', emptied(closed(OPEN)), 'reopened', false, false],
   ['a stop returns a node that is not empty', closed(OPEN), 'stopped', false, false],
   ['a stop keeps the cordon of another client', closed(FOREIGN), 'stopped', true, false],
   ['a second attempt still owns its cordon', closed(closed(OPEN)), 'stopped', false, false],
@@ -80,12 +81,6 @@ it('cordons a node again only if another client has uncordoned it', () => {
   expect(drainMarkOf(after(uncordoned, closeChange(uncordoned, false, false)))).toMatchObject({ state: 'closed' })
 })
 
-it('remembers the files on an old node for a repeated move', () => {
-  const doubted = ended(emptied(after(OPEN, closeChange(OPEN, true, true, ['shop/web']))), 'doubted')
-
-  expect(drainMarkOf(emptied(closed(doubted, true)))?.files).toEqual(['shop/web'])
-})
-
 it('does not change a node without the mark', () => {
   expect(endChange(FOREIGN, 'forgotten')).toBeNull()
 })
@@ -107,4 +102,24 @@ it.each<[string, NodeRecord, boolean]>([
   ['a selected node whose machine was stopped', { ...closed(OPEN), marks: ACTED }, true],
 ])('tells whether a rollout has left %s', (_, node, expected) => {
   expect(isLeftByRollout(node)).toBe(expected)
+})
+
+describe('the files that a move has left on an old node', () => {
+  const moved = emptied(after(OPEN, closeChange(OPEN, true, true, ['shop/web'])))
+  const ofRelease = aNode('w-1', {
+    annotations: { [DRAIN_MARK]: '{"state":"open","isMove":true,"files":["shop/web"]}' },
+  })
+
+  it.each<[string, NodeRecord]>([
+    ['a repeated move', emptied(closed(ended(moved, 'doubted'), true))],
+    ['a stop and a release', ended(ended(moved, 'stopped'), 'forgotten')],
+    ['a stop and a plain drain', ended(emptied(closed(ended(moved, 'stopped'))), 'done')],
+    ['a plain drain after a move of 0.13.0', ended(emptied(closed(ofRelease)), 'done')],
+  ])('are still known after %s', (_, node) => {
+    expect(filesLeftOn(node)).toEqual(['shop/web'])
+  })
+
+  it('are forgotten after an all-clear, or a release after the doubt', () => {
+    expect([ended(moved, 'done'), ended(ended(moved, 'doubted'), 'forgotten')].map(filesLeftOn)).toEqual([[], []])
+  })
 })

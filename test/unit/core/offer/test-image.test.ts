@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { testImageWarnings } from '../../../../src/core/offer/test-image.js'
+import { testImageRefusals } from '../../../../src/core/offer/test-image.js'
 import { request, specOf } from '../../spec/requests.js'
 
 it.each([
   ['https://registry.example.com/busybox:1.36', ['write registry.example.com/busybox:1.36']],
   ['docker://busybox', ['write busybox']],
   ['registry.example.com:5000/busybox:1.36', []],
-])('the image %s is accepted, with the advice %j', (image, remedies) => {
+])('the image %s gets the advice %j', (image, remedies) => {
   const { limits } = specOf(request({ verify: { testPod: { image } } }))
 
-  expect(testImageWarnings(limits.testPod?.image).map(({ remedy }) => remedy)).toEqual(remedies)
+  expect(testImageRefusals(limits.testPod?.image).map(({ remedy }) => remedy)).toEqual(remedies)
 })

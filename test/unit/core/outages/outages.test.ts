@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { impact } from '../../../../src/core/findings/finding.js'
+import { impact } from '../../../../src/core/findings/effects.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { applicationLines } from '../../../../src/core/outages/application-lines.js'
 import { OutageLog } from '../../../../src/core/outages/outage-log.js'

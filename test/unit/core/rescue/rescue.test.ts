@@ -68,7 +68,7 @@ const MEMBER = {
   controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' },
 }
 const HELD = { kind: 'held', budget: 'db', why: '' } as const
-const WEBHOOK = { kind: 'later', why: 'failed calling webhook "policy"' } as const
+const WEBHOOK = { kind: 'later', why: 'failed calling webhook "policy"', isWebhookDown: true } as const
 
 it.each<[string, Partial<PodRecord>, typeof HELD | { kind: 'later'; why: string }, boolean, boolean]>([
   ['a broken pod that a budget keeps', CRASHING, HELD, true, true],
@@ -79,7 +79,7 @@ it.each<[string, Partial<PodRecord>, typeof HELD | { kind: 'later'; why: string 
   ['that member on a disk that is erased', MEMBER, HELD, true, false],
   ['a writer whose webhook stays down', { writesTo: 'data', uid: 'stalled' }, WEBHOOK, false, true],
   ['one whose webhook may only move', { writesTo: 'data' }, WEBHOOK, false, false],
-  ['one beside a busy API server', { writesTo: 'data', uid: 'stalled' }, { ...WEBHOOK, why: 'busy' }, false, false],
+  ['one beside a busy API server', { writesTo: 'data', uid: 'stalled' }, { kind: 'later', why: 'busy' }, false, false],
 ])('knows whether an undo leaves %s', (_, pod, standing, erasesDisk, stays) => {
   const facts = { ...around, erasesDisk, stalling: new Set(['stalled']) }
 
@@ -89,7 +89,7 @@ it.each<[string, Partial<PodRecord>, typeof HELD | { kind: 'later'; why: string 
 it.each<[string, Partial<PodRecord>, boolean]>([
   ['on the disk', {}, true],
   ['in memory', { emptyDirPaths: [] }, false],
-  ['in memory, beside scratch space on the disk', { emptyDirPaths: ['/tmp'], hasDataInMemory: true }, false],
+  ['in memory, beside scratch space on the disk', { emptyDirPaths: ['/tmp'], memoryPaths: ['/data'] }, false],
   ['on a volume, beside an emptyDir in memory', { emptyDirPaths: [], claims: ['data'] }, true],
 ])('restarts a broken store past its budget only if its data survives: %s', (_, more, stays) => {
   const pod = aPod({ ...MEMBER, ...more })

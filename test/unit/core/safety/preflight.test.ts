@@ -19,7 +19,12 @@ import {
 } from '../../../support/builders.js'
 import { facts, preflight } from './preflight-facts.js'
 
-const isRunning = ({ machine }: Member) => ({ machineId: machine.id, node: machine.name, isDraining: false })
+const isRunning = ({ machine, pool }: Member) => ({
+  machineId: machine.id,
+  pool,
+  node: machine.name,
+  isDraining: false,
+})
 const OK: Health = { kind: 'ok' }
 const [one, two, three] = [aWorker('w-1'), aWorker('w-2'), aWorker('w-3')]
 

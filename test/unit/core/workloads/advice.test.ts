@@ -34,7 +34,11 @@ it.each<[string, Pod[], Situation, RegExp]>([
 })
 
 const GIVEN_UP = { id: OPERATED, ready: 3, past: EVICTED, around: LATE }
-const OCCASIONS: Occasion[] = [{ kind: 'beforeNode' }, { kind: 'beforeChange', pool: 'worker' }, { kind: 'atEnd' }]
+const OCCASIONS: Occasion[] = [
+  { kind: 'beforeNode', awaited: [] },
+  { kind: 'beforeChange', pool: 'worker' },
+  { kind: 'atEnd' },
+]
 
 it.each<[string, Pod[], Situation, Occasion['kind'][]]>([
   ['is whole', [], { around: LATE }, []],

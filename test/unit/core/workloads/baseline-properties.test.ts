@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Baseline } from '../../../../src/core/model/baseline.js'
 import { keyOf } from '../../../../src/core/model/machine-key.js'
@@ -46,7 +46,7 @@ function oldDamageIn({ broken }: Baseline, id: string): number {
   return wanted - ready
 }
 
-it('no look adds to the old damage of a workload, except a pod that has been down since the baseline', () => {
+it('no look adds to the old damage of a workload, except a pod that has been down since the baseline', async () => {
   const property = fc.property(STORY, ({ id, first: { running, starting, broken }, looks }) => {
     let baseline: Baseline = {
       ...emptyBaseline(new Date(0).toISOString(), NODES.length),
@@ -70,5 +70,5 @@ it('no look adds to the old damage of a workload, except a pod that has been dow
       expect(oldDamageIn(baseline, id)).toBeLessThanOrEqual(Math.max(before, neverStarted))
     }
   })
-  fc.assert(property, { numRuns: 1_000 })
+  await fc.assert(property, { numRuns: 1_000 })
 })

@@ -82,7 +82,7 @@ describe('the baseline', () => {
 
   it.each([
     ['its note from before the damage', EVICTED.evicted, undefined],
-    ['its excuse', { ...EVICTED.evicted, excused: { ...EVICTED.evicted, ready: 3 } }, [3, 4]],
+    ['its excuse', { ...EVICTED.evicted, ready: 3 }, [3, 4]],
   ])('takes from the change of an older version %s', (_, note, level) => {
     const now = judged([fails('new-1'), fails('new-2')])
 

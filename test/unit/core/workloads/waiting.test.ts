@@ -56,7 +56,7 @@ function endOf(
 }
 
 const END = { kind: 'atEnd' } as const
-const NODE = { kind: 'beforeNode' } as const
+const NODE = { kind: 'beforeNode', awaited: [] } as const
 const CHANGE = { kind: 'beforeChange', pool: 'worker' } as const
 const DELETION = { kind: 'beforeDeletion', tied: [], hasSpare: true } as const
 const none = (): Pod[] => []

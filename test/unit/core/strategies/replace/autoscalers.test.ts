@@ -3,6 +3,7 @@ import { listsOf } from '../../../../../src/core/findings/lists.js'
 import type { Member } from '../../../../../src/core/model/member.js'
 import { autoscaleVerdict, type PeakFacts, peaksOf } from '../../../../../src/core/strategies/replace/autoscalers.js'
 import { aWorker, inGroup } from '../../../../support/builders.js'
+import { withSentences } from '../../../../support/plan-sentences.js'
 
 function instance(name: string, isOld: boolean, strategy: Member['need']['strategy'] = 'replace'): Member {
   const member = aWorker(name, { machine: { group: inGroup({ id: 'set' }) } })
@@ -44,7 +45,9 @@ it.each<[string, Partial<PeakFacts>, number[], 'refusals' | 'warnings' | null]>(
     { name: 'other', group: 'other', maxima: [1] },
   ]
 
-  const { refusals, warnings } = listsOf(autoscaleVerdict(peaksOf({ ...facts, ...changes }, undefined), autoscalers))
+  const { refusals, warnings } = withSentences(
+    listsOf(autoscaleVerdict(peaksOf({ ...facts, ...changes }, undefined), autoscalers)),
+  )
   const verdict = { refusals, warnings }
 
   expect(verdict).toEqual({

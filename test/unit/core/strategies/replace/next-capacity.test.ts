@@ -66,6 +66,7 @@ describe('the capacity of a group of five machines, with maxSurge 1', () => {
     },
   ])('VMSS-03 $what', check)
 
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each<Row>([
     {
       what: 'drops by one: noderoll adds the missing machine',
@@ -106,6 +107,7 @@ describe('the capacity of a group of five machines, with maxSurge 1', () => {
 })
 
 describe('the capacity after a killed or refused write', () => {
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each<Row>([
     { what: 'the provider has not received the write: noderoll repeats it', next: 6 },
     {
@@ -185,6 +187,7 @@ describe('the record that an earlier rollout has left', () => {
 })
 
 describe('the capacity at the end of a rollout', () => {
+  // biome-ignore lint/suspicious/useExpect: the assertions are in the function that it calls.
   it.each<Row>([
     { what: 'is as before', next: 'enough' },
     {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Story } from './rollout.js'
 
 export const STORY: fc.Arbitrary<Story> = fc

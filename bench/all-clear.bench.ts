@@ -1,0 +1,96 @@
+import { parseArgs } from 'node:util'
+import { startSimulatedCluster } from '../simulation/cluster.js'
+import { EXIT } from '../src/cli/output/exit-codes.js'
+import { inParallel } from '../src/ports/in-parallel.js'
+import { cleanCluster } from '../test/support/kubernetes/clean.js'
+import { type ControlPlane, startControlPlane } from '../test/support/kubernetes/control-plane.js'
+import { JudgedCluster } from './all-clear/judged-cluster.js'
+import { randomPools } from './all-clear/random-pools.js'
+import { changedDefaults } from './changed-defaults.js'
+import { buildCommand } from './drain/command.js'
+import { timed } from './drain-time/timed.js'
+import { figure } from './figure.js'
+import { sized } from './size.js'
+
+// The real scheduler judges the end of `noderoll drain --to`. See bench/README.md.
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
+const { values } = parseArgs({ options: { from: text, seeds: text, tiny: flag, verbose: flag, built: flag } })
+const seeds =
+  values.seeds?.split(',').map(Number) ??
+  Array.from({ length: sized({ full: 30, tiny: 1 }) }, (_, index) => Number(values.from ?? 14_100) + index)
+if (!seeds.every(Number.isInteger)) throw new Error('a seed is not an integer; write --from 100, or --seeds 7,12')
+
+const CONTROL_PLANES = 3
+/** The waits decide nothing here, because no pod crashes. */
+const SHORTER = changedDefaults('noderoll', ['--soak', '1s', '--ready-timeout', '40s'])
+const OFFERINGS = [4, 8].map((cpu) => ({ name: `cpu${cpu}`, cpu, memoryMiB: 16_384 }))
+const ENDS: Readonly<Record<number, string>> = {
+  [EXIT.done]: 'all_clears',
+  [EXIT.refused]: 'refusals',
+  [EXIT.incomplete]: 'doubts',
+  [EXIT.failed]: 'stops',
+}
+
+if (!values.built) await buildCommand()
+const planes = await Promise.all(
+  seeds.slice(0, CONTROL_PLANES).map((seed) => startControlPlane({ name: `lab-${seed}` })),
+)
+const free = [...planes]
+try {
+  const verdicts = await inParallel(seeds, planes.length, async (seed) => {
+    const kube = free.pop() as ControlPlane
+    return judge(kube, seed).finally(() => free.push(kube))
+  })
+  for (const name of Object.values(ENDS).flatMap((end) => [`right_${end}`, `false_${end}`]))
+    figure('all-clear', name, verdicts.filter((one) => one === name).length, 'clusters')
+} finally {
+  await Promise.all(planes.map((kube) => kube.stop()))
+}
+
+async function judge(kube: ControlPlane, seed: number): Promise<string> {
+  const { pools, workloads } = randomPools(seed)
+  const [old, fresh] = pools
+  const options = { kubernetes: kube.accessOf('admin'), cluster: 'lab', control: 0, workers: 0, offerings: OFFERINGS }
+  const simulated = await startSimulatedCluster(options)
+  try {
+    const cluster = new JudgedCluster(kube.api, simulated)
+    await cluster.addPool(old)
+    for (const workload of workloads) await cluster.addWorkload(workload)
+    await cluster.pending()
+    await cluster.addPool(fresh)
+    await cluster.pending()
+
+    const { code, stdout } = await timed(kube, 'noderoll', [
+      'drain',
+      '-l',
+      'pool=old',
+      '--to',
+      'pool=new',
+      '--yes',
+      ...SHORTER,
+    ])
+    const end = ENDS[code ?? -1]
+    if (end === undefined) throw new Error(`seed ${seed} has ended with exit code ${code}:\n${stdout}`)
+    // A refused move would have had to work beside the cordoned nodes, and then without them.
+    if (code === EXIT.refused || code === EXIT.failed) await cluster.empty(old)
+    const beside = code === EXIT.done ? [] : await cluster.pending()
+    await cluster.remove(old)
+    const pending = [...beside, ...(await cluster.pending()), ...(await cluster.pendingOfTemplates(workloads))]
+
+    const reasons = stdout.match(/^(refused:|- |Why:).*/gm)?.join('\n') ?? ''
+    const named = workloads.filter(({ name }) => reasons.includes(name)).map(({ name }) => name)
+    // The scheduler may leave any of the pods that compete for room.
+    const isShown = (name: string): boolean =>
+      pending.includes(name) || (reasons.includes('no room') && pending.length > 0)
+    const isRight = code === EXIT.done ? pending.length === 0 : named.length > 0 && named.every(isShown)
+    const verdict = `${isRight ? 'right' : 'false'}_${end}`
+    const shapes = workloads.map(({ name, kind, replicas, shape }) => `  ${name}: ${kind}, ${replicas} pods, ${shape}`)
+    const waiting = pending.map((name) => `Pending: ${name}: ${cluster.reasons.get(name)}`)
+    const details = [JSON.stringify(fresh), ...shapes, ...waiting, stdout]
+    console.error([`seed ${seed}: ${verdict}`, ...(isRight && code !== EXIT.failed ? [] : details)].join('\n'))
+    return verdict
+  } finally {
+    await simulated.close()
+    await cleanCluster(kube)
+  }
+}

@@ -1,0 +1,46 @@
+import { isOwn } from '../../core/change/events.js'
+import { inheritanceOf } from '../../core/change/inheritance.js'
+import { withStoredChanges } from '../../core/change/migration.js'
+import { inheritedRules } from '../../core/change/rules.js'
+import { begunJob } from '../../core/goals/selection.js'
+import { isSameRollout } from '../../core/model/holder.js'
+import type { Member } from '../../core/model/member.js'
+import type { Job } from '../../core/model/spec.js'
+import { commandOf } from '../../core/remedies/again.js'
+import { readFacts } from '../cluster/facts.js'
+import { defineStep } from '../run/define-step.js'
+import { updateRecord } from '../run/update-record.js'
+
+/** Reads from the cluster how far a rollout of an older generation has come. It stores no setting. */
+export const readHandOver = defineStep<'readHandOver'>(
+  { does: 'take over the rollout of', refusedAs: 'PreflightFailed' },
+  async ({ spec: asked, command }, step) => {
+    const { connections, attempt, holder } = step
+    const { rollout, lastChange } = (await connections.records.read(attempt.signal)).value
+    const lease = (await connections.records.lease(attempt.signal)).value
+    if (!isSameRollout(lease.holder, holder) || !isSameRollout(rollout, holder)) return null
+
+    // After a failed soak, the rollout may have begun to undo its own change.
+    const isUndoing = lastChange?.isUndone === true && isSameRollout(lastChange.rollout, holder)
+    const { limit: _, ...wanted }: Job = isUndoing ? { undo: 'own' } : (asked.job ?? {})
+    const job = begunJob(wanted, { members: [], outsiders: [] }, asked.only)
+    const spec = { ...asked, job }
+    const facts = await readFacts({ ...step, spec }, spec.pools, 'now', 'now', 'marked')
+
+    const same = isUndoing ? undefined : (command ?? commandOf(asked, step.world.ownLock ? process.cwd() : null))
+    const changes = [...facts.hiddenChanges, ...facts.changes].map((change) =>
+      isOwn(change, holder) ? { ...change, again: change.again ?? same?.slice(1) } : change,
+    )
+    await updateRecord(step, (record) => withStoredChanges(record, changes, facts.machines))
+
+    const own = changes.filter((change) => isOwn(change, holder))
+    const steering = inheritedRules(own, spec)
+    const isBegun = ({ node }: Member): boolean =>
+      isSameRollout(node?.marks.acting?.rollout ?? null, holder) && node?.marks.failure === null
+    return {
+      spec: { job, ...(steering && { steering }) },
+      inheritance: inheritanceOf(own, facts.members),
+      inProgress: facts.members.filter(isBegun).map(({ machine }) => machine.id),
+    }
+  },
+)

@@ -1,0 +1,58 @@
+import { rolesOf } from '../../core/cluster/drain-roles.js'
+import { doubtsAfterMove, unseenJobs } from '../../core/forecast/move-doubts.js'
+import { withRuns } from '../../core/forecast/new-nodes.js'
+import type { Aftermath } from '../../core/model/applications.js'
+import type { Change } from '../../core/model/change.js'
+import type { DrainAccount } from '../../core/model/node-drain.js'
+import type { WorkloadPolicy } from '../../core/model/spec.js'
+import { bounded } from '../../core/text/lists.js'
+import { belongsToNode } from '../../core/workloads/room.js'
+import { byWorkload } from '../../core/workloads/workload.js'
+import { withReceivers } from '../cluster/drain-facts.js'
+import type { ClusterFacts } from '../cluster/facts.js'
+import { readMove } from '../cluster/read-move.js'
+import type { Step } from '../run/define-step.js'
+import { testLateNodes } from '../test-pod/test-new-nodes.js'
+
+type Judged = Pick<DrainAccount, 'watched' | 'doubts' | 'ignored' | 'unseenJobs' | 'untested'>
+
+/** Decides whether the old nodes of a finished move can go. */
+export async function judgeMove(
+  step: Step,
+  facts: ClusterFacts,
+  { drain: stored = {}, workloads, since }: Change,
+  policy: WorkloadPolicy,
+  { down = [], others }: Aftermath = {},
+): Promise<Judged> {
+  const sinceMs = Date.parse(since)
+  const move = await readMove(step, facts, stored, policy)
+  const drain = { ...stored, ...withRuns(stored, move.pods.runsSince(sinceMs), move.targets) }
+  const end = { drain, down, moved: workloads.map(({ id }) => id), seconds: (Date.now() - sinceMs) / 1000 }
+  const { doubts, ignored } = doubtsAfterMove(move, end)
+  const { faults, whyUntested, gap, skipped } = await testLateNodes(
+    step,
+    rolesOf((await withReceivers(step, facts)).members),
+    drain,
+  )
+  const unchecked = [
+    ...(whyUntested ? [`the network of the new nodes was ${whyUntested}`] : []),
+    ...(down.length === 0 && others === undefined ? ['noderoll could not check what is down'] : []),
+  ]
+  const untested = [
+    ...(gap ? [`the network of the new nodes was ${gap}`] : []),
+    ...(skipped ? [`no test pod has run on ${skipped}, for lack of a free slot or of Linux`] : []),
+  ]
+  const unseen = bounded(unseenJobs(move, drain))
+  const onNew = move.targets.flatMap(({ name }) => move.pods.on(name)).filter((pod) => !belongsToNode(pod))
+  return {
+    watched: { workloads: byWorkload(onNew).size, seconds: drain.soakSeconds ?? 0 },
+    doubts: bounded([
+      ...doubts,
+      ...faults.map((why) => ({ code: 'newNodeUnhealthy', why })),
+      ...unchecked.map((why) => ({ code: 'unchecked', why })),
+    ]),
+    ...(ignored && { ignored }),
+    ...(unseen.length > 0 && { unseenJobs: unseen }),
+    ...(untested.length > 0 && { untested }),
+  }
+}

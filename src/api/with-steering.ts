@@ -1,0 +1,14 @@
+import type { PlanReport } from './activities.js'
+import type { SteeringPlan } from './steering.js'
+
+export function withSteering(plan: PlanReport, added: SteeringPlan | null): PlanReport {
+  if (added === null) return plan
+  return {
+    ...plan,
+    expectedSeconds: added.expectedSeconds,
+    findings: [...added.findings, ...plan.findings],
+    refusals: [...added.refusals, ...plan.refusals],
+    predictedFailures: [...plan.predictedFailures, ...added.predictedFailures],
+    ...(added.schedule && { schedule: added.schedule }),
+  }
+}

@@ -1,0 +1,83 @@
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { checkRollout } from '../../client/check-request.js'
+import { NoderollError } from '../../client/noderoll-error.js'
+import { type Lock, sayOwner } from '../../core/cluster/lock.js'
+import { parseHolder } from '../../core/model/holder.js'
+import { sayTimeSpan } from '../../core/time/time-span.js'
+import { isInterrupted } from '../../local/interrupted.js'
+import { withFileLock } from '../../local/processes.js'
+import { createPrivateFolder, stateFolder } from '../../local/state-folder.js'
+import type { RolloutRequest } from '../../spec/schema.js'
+import type { GlobalOptions } from '../input/options.js'
+import { createOutput, type Output } from '../output/output.js'
+import type { LocalSession } from './local-session.js'
+
+const POLL_MS = 1_000
+
+/** A drain waits for the job that has its cluster, as in a loop of Ansible. Each other job is refused at once. */
+export class DrainQueue {
+  readonly isOn: boolean
+  readonly #cluster: string
+  readonly #seconds: number
+  readonly #output: Output
+  #beganMs: number | undefined
+  #said = ''
+
+  constructor(request: RolloutRequest, options: GlobalOptions) {
+    const { job, drain } = checkRollout(request)
+    this.isOn = job?.drain !== undefined
+    this.#cluster = request.cluster
+    this.#seconds = drain.timeoutSeconds
+    this.#output = createOutput(options.output, options.knownSpec)
+  }
+
+  /** The commands of one computer share a task queue, so they must not even prepare at the same time. */
+  inTurn<T>(command: () => Promise<T>): Promise<T> {
+    if (!this.isOn) return command()
+    const folder = join(stateFolder(process.env), 'drains')
+    createPrivateFolder(folder)
+    return withFileLock(join(folder, `${encodeURIComponent(this.#cluster)}.lock`), command, (pid) =>
+      this.#waitFor(`another noderoll drain on this computer (process ${pid})`),
+    )
+  }
+
+  /** It does not wait for a holder that is interrupted or silent, because that one does not end by itself. */
+  async untilFree(read: () => Promise<Lock | null>, session: LocalSession): Promise<'free' | 'freed' | 'held'> {
+    for (let hasWaited = false; ; hasWaited = true) {
+      const lock = this.isOn ? await read() : null
+      if (lock?.holder === null) return hasWaited ? 'freed' : 'free'
+      if (lock === null || !(await isAlive(lock, session))) return 'held'
+      const { signOfLife, holder } = lock
+      this.#waitFor(
+        signOfLife ? sayOwner(signOfLife) : `the workflow ${parseHolder(holder ?? '')?.workflowId ?? holder}`,
+      )
+      await sleep(POLL_MS * (0.5 + Math.random()))
+    }
+  }
+
+  #waitFor(holder: string): void {
+    this.#beganMs ??= performance.now()
+    const time = `${sayTimeSpan(this.#seconds)} (--timeout)`
+    if (performance.now() - this.#beganMs > this.#seconds * 1000) {
+      const fix = 'Repeat the command later, or with a longer time. Nothing was changed'
+      throw new NoderollError('busy', `after ${time}, ${this.#cluster} is still locked by ${holder}. ${fix}`)
+    }
+    if (holder !== this.#said)
+      this.#output.note(`noderoll: ${this.#cluster} is locked by ${holder}. Waiting for up to ${time}`)
+    this.#said = holder
+  }
+}
+
+/** A wrong clock only ends the wait early, or late. The Lease itself is never taken by a clock. */
+async function isAlive({ holder, signOfLife }: Lock, { client }: LocalSession): Promise<boolean> {
+  const named = parseHolder(holder ?? '')
+  if (named === null) return false
+  const describe = (runId?: string) => client.workflow.getHandle(named.workflowId, runId).describe()
+  const newest = await describe(named.firstRunId).then(
+    () => describe(),
+    () => null,
+  )
+  if (newest !== null) return newest.closeTime === undefined && !(await isInterrupted(client, newest.taskQueue))
+  return signOfLife === undefined || Date.now() - Date.parse(signOfLife.at) < signOfLife.silentAfterSeconds * 1000
+}

@@ -1,0 +1,34 @@
+// How the pods that run to an end have fared.
+
+import type { PodRecord } from '../model/pods.js'
+import { matchesPattern } from '../text/pattern.js'
+import { nameToAccept } from './pod-data.js'
+
+/** A CronJob names each Job after its minute. */
+const MINUTE_OF_RUN = /-\d{8}$/
+
+export interface JobRun {
+  /** `namespace/name` */
+  readonly job: string
+  readonly node: string
+  readonly hasSucceeded: boolean
+}
+
+/** Returns the name of its CronJob, or else of its owner or of the pod. */
+export function jobNameOf(pod: PodRecord): string {
+  return pod.controller?.kind === 'Job' ? nameToAccept(pod).replace(MINUTE_OF_RUN, '') : nameToAccept(pod)
+}
+
+/** Returns null for any other pod, and for a run that has shown nothing about its node. */
+export function runOf(pod: PodRecord): JobRun | null {
+  const { runsToEnd, nodeName: node, phase, hasFailed, hasStarted, crash } = pod
+  if (!runsToEnd || node === null) return null
+  if (phase === 'Succeeded') return { job: jobNameOf(pod), node, hasSucceeded: true }
+  // Beside a sidecar, a container that has done its work also counts as a crash.
+  const fails = phase === 'Failed' || (hasFailed && (!hasStarted || Boolean(crash?.exitCode)))
+  return fails && !pod.isEvicted && !pod.terminating ? { job: jobNameOf(pod), node, hasSucceeded: false } : null
+}
+
+export function isNamedIn(patterns: readonly string[] | undefined, name: string): boolean {
+  return patterns?.some((pattern) => matchesPattern(pattern, name)) === true
+}

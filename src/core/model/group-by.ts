@@ -1,0 +1,17 @@
+export type Group<T> = [T, ...T[]]
+
+/** Like `Map.groupBy`, which Node.js 20 lacks. Leaves out the items whose key is null. */
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K | null): Map<K, Group<T>> {
+  const groups = new Map<K, Group<T>>()
+  for (const item of items) {
+    const key = keyOf(item)
+    if (key !== null && groups.get(key)?.push(item) === undefined) groups.set(key, [item])
+  }
+  return groups
+}
+
+/** For items that belong to several groups. */
+export function groupPairs<K, V>(pairs: Iterable<readonly [K, V]>): Map<K, V[]> {
+  const groups = groupBy(pairs, ([key]) => key)
+  return new Map([...groups].map(([key, own]) => [key, own.map(([, value]) => value)]))
+}

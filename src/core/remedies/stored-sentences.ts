@@ -1,0 +1,50 @@
+// Some facts are stored only as text, such as the ConfigMap's key `lastError`. This is the one place that reads them.
+
+import { SPEC_OPTION } from '../findings/reader.js'
+import { type Remedy, SAME_ROLLOUT } from '../findings/remedy.js'
+import type { NodeFailure } from '../model/last-stop.js'
+import type { OtherCause } from '../model/other-cause.js'
+
+export function isCancel(lastError: string): boolean {
+  return lastError.startsWith('cancelled by ')
+}
+
+/** `lastError` also stores a cancel, and the nodes that a finished rollout has left out. A failure stands first. */
+export function isFailure(lastError: string): boolean {
+  return !isCancel(lastError) && !/^(skipped|still in quarantine): /.test(lastError)
+}
+
+const OTHER_CAUSES: readonly (readonly [string, OtherCause['cause']])[] = [
+  ['Its pod template has changed meanwhile', 'newTemplate'],
+  ['Its update is stuck', 'newTemplate'],
+  ['After a restart, its new pods fail', 'restarted'],
+  ['The change may not be the cause', 'failsElsewhere'],
+]
+
+/** Up to 0.13.0, only the reason of a failure had its doubts. */
+export function withDoubts<F extends NodeFailure>(failure: F): F {
+  if (failure.doubts !== undefined) return failure
+  const judgements = failure.reason.split(/(?=\s\S+\/\S+ has \d+ of \d+ pods Ready)/).slice(1)
+  const doubts = judgements.flatMap((text) => {
+    const [, cause] = OTHER_CAUSES.find(([remark]) => text.includes(remark)) ?? []
+    return cause === undefined ? [] : { workload: text.trim().split(' ')[0] ?? '', cause }
+  })
+  return doubts.length === 0 ? failure : { ...failure, doubts }
+}
+
+/** Up to 0.5.0, some commands had no place for the spec. */
+export function withSpecOption(text: string): string {
+  return text.replace(/\brun:? noderoll (?:release|undo)\b(?! -)/g, `$& ${SPEC_OPTION}`)
+}
+
+/** Up to 0.5.0, only the text said which remedy starts the rollout again. */
+export function withWorkflows(remedies: readonly Remedy[]): readonly Remedy[] {
+  if (remedies.some(({ workflow }) => workflow !== undefined)) return remedies
+  const again = remedies.find((one) => one.command === undefined && /\bstart the [\w ]+ again\b/.test(one.text))
+  return remedies.map((one) => (one === again ? { ...one, workflow: SAME_ROLLOUT } : one))
+}
+
+/** Up to 0.11.0, only the advice in a failure named the failed checks of the test pod. */
+export function failedChecksIn(message: string): string[] | null {
+  return message.match(/(?<=(?:add|,|and) test-pod\/)\w+/g)
+}

@@ -1,0 +1,27 @@
+import { createWriteStream } from 'node:fs'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { Agent, fetch } from 'undici'
+import { connector } from './connector.js'
+import { proxyFromVariables } from './proxy-variables.js'
+
+export interface DownloadLimits {
+  readonly connectMs: number
+  /** The longest wait for the response, and for each further part of it. */
+  readonly silenceMs?: number
+  readonly signal?: AbortSignal
+}
+
+/** Returns the status of the response. Writes the file only if that is 200. */
+export async function downloadTo(path: string, url: string, limits: DownloadLimits): Promise<number> {
+  const { connectMs, silenceMs, signal } = limits
+  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), connectMs)
+  const dispatcher = new Agent({ connect, ...(silenceMs && { headersTimeout: silenceMs, bodyTimeout: silenceMs }) })
+  try {
+    const { status, body } = await fetch(url, { signal: signal ?? null, dispatcher })
+    if (status === 200 && body !== null) await pipeline(Readable.fromWeb(body), createWriteStream(path), { signal })
+    return status
+  } finally {
+    await dispatcher.destroy()
+  }
+}

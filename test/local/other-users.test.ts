@@ -1,0 +1,38 @@
+import { join } from 'node:path'
+import { Client, Connection } from '@temporalio/client'
+import { expect, it, onTestFinished } from 'vitest'
+import { runningDevServer, WITHOUT_PROXY } from '../../src/local/dev-server.js'
+import { offerings } from '../support/open-change/bad-change.js'
+import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { commandsFor } from '../support/rollout/run-commands.js'
+
+describeRollout('a client of the local server without the state folder', {}, (bed) => {
+  it('can neither approve nor start a job, and its owner can', async () => {
+    await bed.startCluster({ workers: 2 })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, stages: [{ nodes: 1 }, { approval: true }] })
+    const commands = await commandsFor(spec)
+    const run = commands.start(['run', '--yes'])
+    await run.said('noderoll approve')
+    const server = await runningDevServer(join(commands.folder, '.local/state/noderoll'))
+    const connection = Connection.lazy({ address: `127.0.0.1:${server?.port}`, channelArgs: WITHOUT_PROXY })
+    onTestFinished(() => connection.close())
+    const { workflow } = new Client({ connection })
+    const rollout = workflow.getHandle('cluster-rollout/prod')
+    const { taskQueue } = await rollout.describe()
+    const { hold } = await rollout.query<{ hold: { stage: string } }>('progress')
+
+    await rollout.signal('approve', { stage: hold.stage, by: 'other' })
+    await rollout.signal('approve')
+    const others = await Promise.all(
+      ['planRollout', 'clusterRollout'].map((type) =>
+        workflow.start(type, { taskQueue, workflowId: type, args: [spec] }),
+      ),
+    )
+
+    for (const other of others) await expect(other.result()).rejects.toThrow()
+    expect(await rollout.query('progress')).toMatchObject({ hold: { kind: 'approval', stage: hold.stage } })
+    expect(offerings(bed)).toEqual(['large', 'small'])
+    expect(await commands.run(['approve', 'prod', hold.stage])).toMatchObject({ code: 0 })
+    expect([(await run.ended).code, offerings(bed)]).toEqual([0, ['large', 'large']])
+  })
+})

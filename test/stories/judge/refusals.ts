@@ -1,0 +1,13 @@
+import type { World } from '../world/world.js'
+
+/** True if the story has what noderoll says that it refuses. */
+export function isRightRefusal(said: string, { story }: World): boolean {
+  const { network, apps } = story
+  const cannotTest = network?.policy !== undefined || network?.image === 'refused' || network?.image === 'hangs'
+  return (
+    (cannotTest && /no test pod can run|cannot test the network/.test(said)) ||
+    (story.keepsData === true && /would lose the data/.test(said)) ||
+    (apps.some(({ volume }) => volume) && /can write to .* because the drain changes the grace period/.test(said)) ||
+    apps.some(({ name, onlyOn }) => onlyOn && new RegExp(`/${name} can run only on .* down together`).test(said))
+  )
+}
