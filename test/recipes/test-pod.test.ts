@@ -17,6 +17,8 @@ const GOOD = all('knows')
 /** The token bucket drops each packet that is larger than its burst, and tells no sender. */
 const DROP_LARGE_PACKETS =
   '"$0/bin/ip" link set lo mtu 1500; tc qdisc add dev lo root tbf rate 1gbit burst 1300 limit 1mb'
+/** With a plain file as /dev/null, nc would read and send what wget has written to it. */
+const MOUNTS = 'mount --rbind /proc "$0/proc"; mount --bind /dev/null "$0/dev/null"'
 let folder: string
 
 beforeAll(async () => {
@@ -40,14 +42,7 @@ async function failedChecks(servers: object, { only = '', port = '443', setUp = 
   const place = { namespace: 'default', node: 'w-1', subject: 'w-1' }
   const manifest = testPodManifest(place, { image, probes: probesOf(POD_CHECKS, 'w-1', dns, image) })
   const [{ command, args }] = JSON.parse(JSON.stringify(manifest)).spec.containers
-  const isolated = [
-    '--net',
-    '--mount',
-    'sh',
-    '-ec',
-    `"$0/bin/ip" link set lo up; ${setUp}; mount --rbind /proc "$0/proc"; exec "$@"`,
-    root,
-  ]
+  const isolated = ['--net', '--mount', 'sh', '-ec', `"$0/bin/ip" link set lo up; ${setUp}; ${MOUNTS}; exec "$@"`, root]
   const env = { PATH: '/bin:/usr/sbin', KUBERNETES_SERVICE_HOST: only || '127.0.0.1', KUBERNETES_SERVICE_PORT: port }
   await run(
     'unshare',
