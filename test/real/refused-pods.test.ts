@@ -1,31 +1,19 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { BED, Living, RESIZE } from '../rollout/living/living.js'
-import { BUDGETS, PODS } from '../support/rollout/batch-pods.js'
+import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
+import { BUDGETS } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { allowStartFirst } from '../support/rollout/start-first-role.js'
 import { DEPLOYMENTS, serving } from '../support/rollout/workloads.js'
 import { waitUntil } from '../support/wait.js'
 
-const POLICIES = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies'
-const BINDINGS = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings'
 const DENIAL = 'the image is not from the new registry'
 
 describeRollout('a Deployment whose new pods an admission policy denies', BED, (bed) => {
   const ops = new Living(bed)
 
-  async function denyPods(): Promise<() => Promise<unknown>> {
-    const metadata = { name: 'registry' }
-    const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }]
-    const spec = { matchConstraints: { resourceRules }, validations: [{ expression: 'false', message: DENIAL }] }
-    const allow = () => Promise.all([BINDINGS, POLICIES].map((path) => ops.api.call('DELETE', `${path}/registry`)))
-    onTestFinished(async () => void (await allow()))
-    await ops.api.ok('POST', POLICIES, { metadata, spec })
-    await ops.api.ok('POST', BINDINGS, { metadata, spec: { policyName: 'registry', validationActions: ['Deny'] } })
-    const pod = { metadata, spec: { containers: [{ name: 'main', image: 'app' }] } }
-    const isDenied = async () => (await ops.api.call('POST', `${PODS}?dryRun=All`, pod)).text.includes(DENIAL)
-    await waitUntil(isDenied, { for: 'the policy' })
-    return allow
-  }
+  const denyPods = () =>
+    addPodPolicy(ops.api, { name: 'registry', operation: 'CREATE', expression: 'false', message: DENIAL })
 
   it('keeps its last pod, although its budget allows the eviction, and goes on after the repair', async () => {
     await ops.start(2)

@@ -1,16 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { planOf } from '../support/rollout/jobs.js'
 import { allowTestPod } from '../support/rollout/test-pod-role.js'
 import { testPodsOf, WITH_TEST_POD } from '../support/strategies/cut-off-nodes.js'
 import { startOldPool } from '../support/strategies/strategy-bed.js'
-import { waitUntil } from '../support/wait.js'
 
 const NAMESPACE = '/api/v1/namespaces/noderoll-test'
-const ADMISSION = '/apis/admissionregistration.k8s.io/v1'
-const POLICIES = ['validatingadmissionpolicies', 'validatingadmissionpolicybindings'].map(
-  (one) => `${ADMISSION}/${one}`,
-)
 
 describeRollout('the test pod, with the role and the restricted namespace of deploy/', { keepsWorker: true }, (bed) => {
   const findingsOf = async (spec: Parameters<typeof planOf>[1]) =>
@@ -22,18 +18,8 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     const { api } = bed.kube
     const pool = await startOldPool(bed, 'restart', 2)
     await allowTestPod(bed)
-    const [[policies = '', bindings = ''], metadata] = [POLICIES, { name: 'own-registry' }]
-    const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }]
     const expression = "object.spec.containers.all(one, one.image.startsWith('registry.example/'))"
-    const validations = [{ expression, message: 'unknown registry' }]
-    onTestFinished(async () => {
-      for (const path of POLICIES) await api.call('DELETE', `${path}/${metadata.name}`)
-    })
-    await api.ok('POST', policies, { metadata, spec: { matchConstraints: { resourceRules }, validations } })
-    await api.ok('POST', bindings, { metadata, spec: { policyName: metadata.name, validationActions: ['Deny'] } })
-    const plain = { metadata, spec: { containers: [{ name: 'main', image: 'app' }] } }
-    const tryPlain = () => api.call('POST', '/api/v1/namespaces/default/pods?dryRun=All', plain)
-    await waitUntil(async () => (await tryPlain()).text.includes('unknown registry'), { for: 'the policy' })
+    await addPodPolicy(api, { name: 'own-registry', operation: 'CREATE', expression, message: 'unknown registry' })
     await bed.startWorker()
     const since = (await api.ok('GET', `${NAMESPACE}/pods`)).metadata.resourceVersion
 

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
+import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
 import { outcomeOf, sayEnd } from '../support/open-change/ends.js'
 import { PODS, podsOf } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
@@ -8,22 +9,18 @@ import { REBOOT } from '../support/rollout/tied-pods.js'
 import { placeWriter } from '../support/rollout/writers.js'
 import { waitUntil } from '../support/wait.js'
 
-const ADMISSION = '/apis/admissionregistration.k8s.io/v1'
+const WEBHOOKS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
 const RULES = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['pods'] }]
 const SPEC = { ...REBOOT, nodes: ['w-1'] }
 
 describeRollout('a writer whose stop the admission does not pass', {}, (bed) => {
-  /** Creates one object of each kind, and waits until the API server uses them. */
-  async function startWith(objects: Record<string, object>) {
+  async function startWith(addGuard: () => Promise<unknown>) {
     const { api } = bed.kube
     await bed.startCluster({ workers: 2 })
     await allowStartFirst(bed)
     await bed.startWorker()
     const most = await placeWriter(bed, 'db', { stopSeconds: 2 })
-    for (const [kind, fields] of Object.entries(objects)) {
-      await api.ok('POST', `${ADMISSION}/${kind}`, { metadata: { name: 'guard' }, ...fields })
-      onTestFinished(async () => void (await api.call('DELETE', `${ADMISSION}/${kind}/guard`)))
-    }
+    await addGuard()
     const path = `${PODS}/${(await podsOf(api, 'db'))[0]?.metadata.name}?dryRun=All`
     const isActive = async () => (await api.call('PATCH', path, { spec: { activeDeadlineSeconds: 1 } })).status >= 400
     await waitUntil(isActive, { for: 'the admission' })
@@ -32,11 +29,10 @@ describeRollout('a writer whose stop the admission does not pass', {}, (bed) => 
   }
 
   it('is refused if a policy forbids its stop, and evicted once its data is given up', async () => {
-    const validations = [{ expression: '!has(object.spec.activeDeadlineSeconds)', message: 'no deadlines' }]
-    const { most, warnings } = await startWith({
-      validatingadmissionpolicies: { spec: { matchConstraints: { resourceRules: RULES }, validations } },
-      validatingadmissionpolicybindings: { spec: { policyName: 'guard', validationActions: ['Deny'] } },
-    })
+    const expression = '!has(object.spec.activeDeadlineSeconds)'
+    const { most, warnings } = await startWith(() =>
+      addPodPolicy(bed.kube.api, { name: 'guard', operation: 'UPDATE', expression, message: 'no deadlines' }),
+    )
 
     const end = await bed.roll({ ...SPEC, acceptDataLoss: { workloads: ['default/db'] } })
 
@@ -55,7 +51,10 @@ describeRollout('a writer whose stop the admission does not pass', {}, (bed) => 
       matchConditions: [{ name: 'stops', expression: 'has(object.spec.activeDeadlineSeconds)' }],
       clientConfig: { service: { name: 'missing', namespace: 'default' } },
     }
-    const { most, warnings } = await startWith({ validatingwebhookconfigurations: { webhooks: [webhook] } })
+    onTestFinished(async () => void (await bed.kube.api.call('DELETE', `${WEBHOOKS}/guard`)))
+    const { most, warnings } = await startWith(() =>
+      bed.kube.api.ok('POST', WEBHOOKS, { metadata: { name: 'guard' }, webhooks: [webhook] }),
+    )
 
     const end = await bed.roll({ ...SPEC, drain: { timeout: '5s' } })
 
