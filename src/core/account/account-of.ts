@@ -22,6 +22,7 @@ import { type Subject, subjectsOf } from './subjects.js'
 const MOST_REASONS = 5
 const MOST_NAMES = 20
 const LONGEST_REASON = 200
+const NOT_VERIFIED = 'the change is not verified'
 
 export interface AccountFacts extends Pick<GoalFacts, 'members' | 'outsiders' | 'changes' | 'signals' | 'task'> {
   readonly nodes: readonly NodeRecord[]
@@ -143,6 +144,8 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
       const why = skipped.get(name) ?? whyLeftOut(due, asked) ?? NOT_CHANGED_YET
       return { group: 'outOfDate', why, isOfJob: hasRoleOfJob(due) }
     }
+    // An autoscaler can add a machine after the last check. It has the new model, so the job owes it nothing.
+    if (reached.includes('added')) return { group: 'outOfDate', why: NOT_VERIFIED }
     if (roles.some(({ machine, isAccepted }) => (isPlan && isAccepted) || accepted.has(keyOf(machine.id))))
       return { group: subject.node?.marks.failure ? 'outOfDate' : 'notChecked', why: 'its failure was accepted' }
     if (kind === 'settings' && roles.some(hasSmallNode))
@@ -167,7 +170,7 @@ function whyUnfinished({ name, node }: Subject, reached: readonly Reach[], chang
   if (reached.length === 0) return null
   if (node?.marks.failure || changes.some(({ failure }) => failure?.nodes.includes(name)))
     return 'the change has failed'
-  return node?.marks.acting || reached.includes('added') ? 'the change is not verified' : null
+  return node?.marks.acting ? NOT_VERIFIED : null
 }
 
 /** A task or a reboot learns only about the nodes that it selects. */

@@ -54,8 +54,7 @@ describeRollout('a replacement of five scale set instances that is disturbed', {
     // Replace one instance at a time, so that noderoll can always distinguish the other client's change from its own.
     const end = await azure.roll({ pools: { worker: { maxSurge: 1 } } })
 
-    // No check has seen an instance that comes with the last step.
-    expect(end).toMatchObject({ result: { outcome: step === 'release' ? 'incomplete' : 'done', done: { count: 5 } } })
+    expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'done', done: { count: 5 } } })
     await expectClean()
     expect(azure.machines().length).toBe(6)
     expect(azure.machines().every((id) => Number(id.split('/')[1]) >= 5)).toBe(true)

@@ -9,7 +9,7 @@ import type { Member } from '../../../src/core/model/member.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
 import type { Job } from '../../../src/core/model/spec.js'
 import type { HostAnswer, Task } from '../../../src/core/model/task.js'
-import { ACTED, aMember, aNode, aWorker, FAILED, onHost, several } from '../../support/builders.js'
+import { ACTED, aMember, aNode, aWorker, FAILED, inGroup, onHost, several } from '../../support/builders.js'
 
 const task: Task = { name: 'patch', path: null, reboot: 'ifRequired', timeoutSeconds: 60, kubernetesVersion: null }
 const PLAN: AccountedJob = { job: { task }, skipped: [] }
@@ -83,6 +83,19 @@ it.each([
   const account = accountOf(factsOf({ ...ALL_ROLES, changes: [due] }), { ...ended(), only: [pool] })
 
   expect([account.outOfDate, account.left]).toEqual([1, left])
+})
+
+it.each([
+  ['has the new model', [], {}, undefined],
+  ['has the old model', [{ kind: 'imageVersion' as const, has: '1', wants: '2' }], {}, { count: 1, names: ['w-6'] }],
+  ['is being verified', [], { marks: ACTED }, { count: 1, names: ['w-6'] }],
+])('counts an added instance that %s against the job only if the job owes it something', (_, behind, node, left) => {
+  const added = aWorker('w-6', { machine: { group: inGroup({ behind }) }, node })
+  const changes = [{ ...newChange('worker', 'settings', ''), rollout: 'us', groups: [inGroup().id] }]
+
+  const account = accountOf(factsOf({ members: [added], changes }), { job: {}, skipped: [], endedBy: 'us' })
+
+  expect([account.missed?.names, account.left]).toEqual([['w-6'], left])
 })
 
 it('stays small and complete with 5,000 nodes and 500 reasons', () => {
