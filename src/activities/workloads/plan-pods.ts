@@ -1,9 +1,10 @@
+import { rolesIn } from '../../core/cluster/drain-roles.js'
 import { withRunOnce } from '../../core/drain/run-once.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { withHiddenRules } from '../../core/forecast/hidden-rules.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
-import type { DrainPolicy } from '../../core/model/spec.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { ListedPods, type PodLookup } from '../../core/workloads/pod-lookup.js'
 import { volumeReader } from '../cluster/read-volumes.js'
@@ -24,7 +25,7 @@ export async function readPlanPods(
   step: Step,
   isNeeded: boolean,
   nodes: readonly NodeRecord[],
-  policy: DrainPolicy,
+  { drain: policy, job }: Pick<RolloutSpec, 'drain' | 'job'>,
 ): Promise<PlanPods> {
   const [listed, found] = isNeeded
     ? await Promise.all([readPods(step), step.connections.cluster.allWorkloads(step.attempt.signal, 'recent')])
@@ -34,6 +35,7 @@ export async function readPlanPods(
   const written = await withLastRuns(
     step.connections.cluster,
     await volumes.addTo(listed.map(asSuccessor)),
+    job?.drain ? rolesIn(nodes, job.drain).sources : [],
     step.attempt.signal,
   )
   const pods = withHiddenRules(written, nodes, workloads).map((pod) => withRunOnce(pod, policy))

@@ -6,6 +6,7 @@ import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, BUDGETS, PODS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowDrain, cordonedNodes, drainSpec, nodesOf, withEmptyDir } from '../../support/rollout/drain-shell.js'
+import { planOf } from '../../support/rollout/jobs.js'
 import { followPods, place } from '../../support/rollout/placed-pods.js'
 import type { Node } from '../../support/rollout/rollout-bed.js'
 import { allowTestPod } from '../../support/rollout/test-pod-role.js'
@@ -33,6 +34,22 @@ describeRollout('safe by default', {}, (bed) => {
 
   const placeStore = (on: string) => place(bed, 'db', { on: [on], startMs: 0, spec: withEmptyDir('/data') })
   const drain = async (drainNodes: object) => bed.endOf(await bed.start(drainSpec(bed, drainNodes)))
+
+  async function placeJob(nodes: string[], limit: object, annotations = {}): Promise<void> {
+    const { api } = bed.kube
+    const spec = { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, containers: CONTAINERS }
+    const job = { ...limit, suspend: true, template: { spec } }
+    const { metadata } = await api.ok('POST', JOBS, { metadata: { name: 'backup' }, spec: job })
+    const ownerReferences = [
+      { apiVersion: 'batch/v1', kind: 'Job', name: 'backup', uid: metadata.uid, controller: true },
+    ]
+    for (const [at, nodeName] of nodes.entries())
+      await api.ok('POST', PODS, {
+        metadata: { name: `backup-${at + 1}`, labels: { app: 'backup' }, annotations, ownerReferences },
+        spec: { ...spec, nodeName },
+      })
+    await waitUntil(async () => (await serving(api, 'backup')).length === nodes.length, { for: 'the job' })
+  }
 
   it('refuses data on a later node, also in a trial; the name lets a rollout and its undo pass', async () => {
     await start()
@@ -150,17 +167,7 @@ describeRollout('safe by default', {}, (bed) => {
   ])('a Job with %s', async (_, limit, annotations, isAwaited) => {
     const { api } = bed.kube
     await start()
-    const spec = { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, containers: CONTAINERS }
-    const job = { ...limit, suspend: true, template: { spec } }
-    const { metadata } = await api.ok('POST', JOBS, { metadata: { name: 'backup' }, spec: job })
-    const ownerReferences = [
-      { apiVersion: 'batch/v1', kind: 'Job', name: 'backup', uid: metadata.uid, controller: true },
-    ]
-    await api.ok('POST', PODS, {
-      metadata: { name: 'backup-1', labels: { app: 'backup' }, annotations, ownerReferences },
-      spec: { ...spec, nodeName: 'w-1' },
-    })
-    await waitUntil(async () => (await serving(api, 'backup')).length === 1, { for: 'the job' })
+    await placeJob(['w-1'], limit, annotations)
 
     const end = await bed.roll({ ...LARGE, drain: { timeout: '3s' } })
 
@@ -171,6 +178,21 @@ describeRollout('safe by default', {}, (bed) => {
     expect(remediesOf(end)[0]).toMatchObject({ kind: 'wait', spec: { drain: { timeout: '3600s' } } })
     await api.ok('PATCH', `${PODS}/backup-1/status`, { status: { phase: 'Succeeded' } })
     expect(outcomeOf(await bed.roll(LARGE))).toBe('done')
+  })
+
+  it.each([
+    ['waits for', ['w-1', 'w-2'], ['DrainBlocked', 2, true]],
+    ['evicts', ['w-1'], ['done', 1, false]],
+  ])('%s the pods of a Job with one retry on two nodes, in a drain of %s', async (_, names, expected) => {
+    await Promise.all([start(3), allowDrain(bed)])
+    await placeJob(['w-1', 'w-2'], { backoffLimit: 1 })
+    const spec = { ...drainSpec(bed, { names }), drain: { timeout: '3s' } }
+    const { findings = [] } = await planOf(bed, spec)
+
+    const end = await bed.endOf(await bed.start(spec))
+
+    const isForeseen = findings.some(({ code }) => code === 'jobAwaited')
+    expect([outcomeOf(end), (await podsOf(bed.kube.api, 'backup')).length, isForeseen]).toEqual(expected)
   })
 
   it('refuses a minimal spec without the role for the test pod', async () => {
