@@ -65,18 +65,39 @@ describe('a volume that ends with its pod', () => {
     expect(atRisk(podWith(EMPTY_DIR, path))).toEqual([])
   })
 
-  it('has none that an init container puts there, unless it is the folder of a store', () => {
-    expect(atRisk(podWith(EMPTY_DIR, '/dist', { isPrepared: true }))).toEqual([])
-    expect(atRisk(podWith(EMPTY_DIR, '/var/lib/mysql', { isPrepared: true }))).toEqual(['/var/lib/mysql'])
+  it.each(['/dist', '/datadog-lib', '/otel-auto-instrumentation-java'])(
+    'has none that an init container puts into %s',
+    (path) => {
+      expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true }))).toEqual([])
+    },
+  )
+
+  it.each([
+    '/var/lib/mysql',
+    '/pgdata',
+    '/nexus-data',
+    '/influxdb',
+    '/var/jenkins_home',
+    '/prometheus',
+    '/qdrant/storage',
+  ])('has data at %s, which an init container only prepares', (path) => {
+    expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true }))).toEqual([path])
   })
 })
 
 describe('a hostPath', () => {
-  it.each(['/srv/docker/postgres', '/var/lib/mysql', '/opt/data'])('%s is lost only if its pod moves', (path) => {
-    const pod = podWith(onHost(path), '/data')
+  it.each(['/srv/docker/postgres', '/var/lib/mysql', '/opt/data', '/usr/share/elasticsearch/data'])(
+    '%s is lost only if its pod moves',
+    (path) => {
+      const pod = podWith(onHost(path), '/data')
 
-    expect([atRisk(pod), atRisk(pod, STAYS), atRisk(pod, { ...STAYS, erasesDisk: true })]).toEqual([[path], [], [path]])
-  })
+      expect([atRisk(pod), atRisk(pod, STAYS), atRisk(pod, { ...STAYS, erasesDisk: true })]).toEqual([
+        [path],
+        [],
+        [path],
+      ])
+    },
+  )
 
   it('is lost with the temporary disk only if it is on it', () => {
     const fate = { ...STAYS, erasesTempDisk: true }
@@ -91,6 +112,7 @@ describe('a hostPath', () => {
     ['/var/lib/cilium', { kind: 'DaemonSet' }],
     ['/var/run/docker.sock', {}],
     ['/var/log', {}],
+    ['/usr/share/zoneinfo', {}],
     ['/srv/music', { readOnly: true }],
   ])('%s has no data of %j', (path, options) => {
     expect(atRisk(podWith(onHost(path), '/host', options), { ...MOVES, erasesDisk: true })).toEqual([])
