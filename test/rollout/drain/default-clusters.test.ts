@@ -56,4 +56,16 @@ describeRollout('a move on a new cluster', {}, (bed) => {
       expect(await cordonedNodes(bed)).toEqual(OLD)
     },
   )
+
+  it('of Windows nodes gets its all-clear, which says that no test pod has run', async () => {
+    await bed.startCluster({ workers: 4 })
+    await Promise.all([bed.startWorker(), allowDrain(bed), allowTestPod(bed)])
+    await labelNodes(bed, OLD, { pool: 'old', 'kubernetes.io/os': 'windows' })
+    await labelNodes(bed, NEW, { pool: 'new', 'kubernetes.io/os': 'windows' })
+
+    const end = await bed.endOf(await bed.start(drainSpec(bed, { selector: 'pool=old', to: 'pool=new', soak: '1s' })))
+
+    const untested = [expect.stringMatching(/no test pod has run on w-3, w-4.*Linux/)]
+    expect(end, sayEnd(end)).toMatchObject({ result: { allClear: true, drain: { untested } } })
+  })
 })
