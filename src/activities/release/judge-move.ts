@@ -3,7 +3,7 @@ import { doubtsAfterMove, unseenJobs } from '../../core/forecast/move-doubts.js'
 import { withRuns } from '../../core/forecast/new-nodes.js'
 import type { Aftermath } from '../../core/model/applications.js'
 import type { Change } from '../../core/model/change.js'
-import type { DrainAccount } from '../../core/model/node-drain.js'
+import type { DrainAccount, StoredDrain } from '../../core/model/node-drain.js'
 import type { WorkloadPolicy } from '../../core/model/spec.js'
 import { bounded } from '../../core/text/lists.js'
 import { belongsToNode } from '../../core/workloads/room.js'
@@ -14,7 +14,8 @@ import { readMove } from '../cluster/read-move.js'
 import type { Step } from '../run/define-step.js'
 import { testLateNodes } from '../test-pod/test-new-nodes.js'
 
-type Judged = Pick<DrainAccount, 'watched' | 'doubts' | 'ignored' | 'unseenJobs' | 'untested'>
+type Judged = Pick<DrainAccount, 'watched' | 'doubts' | 'ignored' | 'unseenJobs' | 'untested'> &
+  Pick<StoredDrain, 'failedJobs'>
 
 /** Decides whether the old nodes of a finished move can go. */
 export async function judgeMove(
@@ -45,6 +46,7 @@ export async function judgeMove(
   const unseen = bounded(unseenJobs(move, drain))
   const onNew = move.targets.flatMap(({ name }) => move.pods.on(name)).filter((pod) => !belongsToNode(pod))
   return {
+    failedJobs: drain.failedJobs,
     watched: { workloads: byWorkload(onNew).size, seconds: drain.soakSeconds ?? 0 },
     doubts: bounded([
       ...doubts,

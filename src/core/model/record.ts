@@ -135,6 +135,8 @@ export interface ClusterRecord {
   readonly reboot?: RebootRecord | null | undefined
   /** Only in the record of the drains: what the last one has left. */
   readonly lastDrain?: DrainAccount | null | undefined
+  /** Only in the record of the drains, by the `to` of a move: the jobs that have failed there, and never succeeded. */
+  readonly failedJobs?: Readonly<Record<string, readonly string[]>> | null | undefined
   /** Only in the record of the drains: that of all other jobs. A write ignores it. */
   readonly beside?: ClusterRecord | undefined
 }

@@ -307,6 +307,31 @@ describe('a doubt', () => {
     expect(end).toMatchObject({ doubts: ['newNodeUnhealthy'], protected: ALL })
   })
 
+  describe('about a job that does not run again within the next move', () => {
+    const failing = { cronJobs: [{ name: 'report', every: 1_500 }], bad: { app: 'report', symptom: 'crash' } } as const
+    const [long, short] = [step({ soak: '26m' }), step({ soak: '10s' })]
+
+    it('lasts until that job has succeeded', async () => {
+      const ends = await move({ ...failing, steps: [long, short, { do: 'repair' }, long], hasNoControl: true })
+
+      expect(ends.map(({ doubts }) => doubts)).toEqual([['jobFailsOnNewNode'], ['jobFailsOnNewNode'], []])
+    })
+
+    it('ends with that job', async () => {
+      const deletion = { do: 'kubectl', words: ['delete', 'cronjob', 'report', '-n', 'default'] } as const
+      const ends = await move({ ...failing, steps: [long, deletion, short], hasNoControl: true })
+
+      expect(ends.map(({ doubts }) => doubts)).toEqual([['jobFailsOnNewNode'], []])
+    })
+
+    it('also outlasts a move that has stopped', async () => {
+      const life = [{ what: 'cancel', at: 1_600 }] as const
+      const ends = await move({ ...failing, life, steps: [step({ soak: '1h' }), short], hasNoControl: true })
+
+      expect(ends).toMatchObject([{ type: 'cancelled' }, { doubts: ['jobFailsOnNewNode'] }])
+    })
+  })
+
   it('withholds the all-clear from a retry without a repair', async () => {
     const ends = await move({ bad: { app: 'db', symptom: 'fails clients' }, steps: [step(), step()] }, DB, SHOP)
 

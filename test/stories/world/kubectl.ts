@@ -2,11 +2,12 @@ import { BUDGETS } from '../../support/operators/operator.js'
 import type { World } from './world.js'
 
 const PODS = '/api/v1/namespaces/default/pods'
+const CRON_JOBS = '/apis/batch/v1/namespaces/default/cronjobs'
 
 /** Runs a command of noderoll's advice. */
 export async function kubectl(world: World, [verb, ...words]: readonly string[]): Promise<void> {
   const [kind = '', name] = words[0]?.includes('/') ? words[0].split('/') : words
-  const path = `${{ pdb: BUDGETS, pod: PODS }[kind] ?? `/apis/apps/v1/namespaces/default/${kind}s`}/${name}`
+  const path = `${{ pdb: BUDGETS, pod: PODS, cronjob: CRON_JOBS }[kind] ?? `/apis/apps/v1/namespaces/default/${kind}s`}/${name}`
   if (verb === 'cordon' || verb === 'uncordon')
     for (const node of words) await world.machine(node).setCordon(verb === 'cordon')
   else if (verb === 'patch') await world.api.call('PATCH', path, JSON.parse(words.at(-1) ?? ''))

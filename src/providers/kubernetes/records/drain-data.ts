@@ -38,7 +38,9 @@ export function drainRecordOf(data: Data, where: string): ClusterRecord {
   const { data: own } = json(z.record(z.string(), z.string())).safeParse(data.drain)
   if (own === undefined) throw new PortError('refused', `${where} has an invalid key drain; remove that key`)
   const lastDrain = json(ACCOUNT).safeParse(own.lastDrain).data
-  return { ...recordOf(own, `the key drain of ${where}`), ...(lastDrain && { lastDrain }), beside }
+  const failedJobs = json(z.record(z.string(), TEXTS)).safeParse(own.failedJobs).data
+  const record = recordOf(own, `the key drain of ${where}`)
+  return { ...record, ...(lastDrain && { lastDrain }), ...(failedJobs && { failedJobs }), beside }
 }
 
 /** A name that noderoll has only guessed must not bind a later spec. */
