@@ -35,7 +35,7 @@ await inOwnNetwork(
     try {
       for (const isBad of sized({ full: [false, true], tiny: [false] })) {
         await measure(cluster, isBad, undefined)
-        const failures = await measure(cluster, isBad, MOVE)
+        const failures = await measure(cluster, isBad, { ...MOVE, kubeconfig: cluster.kubeconfig })
         if (failures > 0) throw new Error(`${failures} requests failed with the module`)
       }
     } finally {

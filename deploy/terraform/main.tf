@@ -29,6 +29,12 @@ resource "terraform_data" "move" {
       error_message = "Give the path of a kubeconfig, and not its content."
     }
 
+    # Another cluster can have a pool of the same name, and then nothing to move.
+    precondition {
+      condition     = coalesce(var.context, local.kubeconfig, "-") != "-"
+      error_message = "Set \"context\", or \"kubeconfig\" to a file for this cluster. The current context could be another cluster, whose all-clear would delete your old pool."
+    }
+
     precondition {
       condition     = regex("[^:/]*$", var.pool.id) == regex("[^=]*$", var.to)
       error_message = "The id of the pool does not end with the value in \"to\", so the pods would move to another pool. Take that name from the pool's resource."

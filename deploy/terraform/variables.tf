@@ -30,7 +30,7 @@ variable "kubeconfig" {
 }
 
 variable "context" {
-  description = "The context of the kubeconfig. Default: the current one."
+  description = "The context of the cluster. Only with the input kubeconfig, the default is the current one."
   type        = string
   default     = null
 }

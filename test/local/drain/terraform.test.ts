@@ -30,7 +30,12 @@ describeRollout('the Terraform module', {}, (bed) => {
       await Promise.all([labelNodes(bed, [name], { role: 'web', pool: name }), bed.untilNodesTakePods()])
     })
     onTestFinished(() => void server.close())
-    const inputs = { program: [process.execPath, main], soak: '1s', options: ['--ready-timeout', '1m'] }
+    const inputs = {
+      program: [process.execPath, main],
+      context: 'prod',
+      soak: '1s',
+      options: ['--ready-timeout', '1m'],
+    }
     const write = (name: string, more = {}) => writeProject(commands.folder, server, name, { ...inputs, ...more })
     const apply = async (name: string, more = {}) => {
       await write(name, more)
@@ -47,6 +52,7 @@ describeRollout('the Terraform module', {}, (bed) => {
     await addBarePod(bed.kube.api, 'debug', 'blue')
     expect(await apply('green')).toEqual(keptAfter(/default\/debug/))
     await bed.kube.api.ok('DELETE', `${PODS}/debug`)
+    expect(await apply('green', { context: null })).toEqual(keptAfter(/could be another cluster/))
     expect(await apply('green', { to: 'pool=blue' })).toEqual(keptAfter(/would move to another pool/))
     expect(await apply('green', { options: ['--dry-run'] })).toEqual(keptAfter(/would move nothing/))
     expect(await apply('green', { nodes: 'pool=green' })).toEqual(keptAfter(/could miss the old pool/))
@@ -80,7 +86,7 @@ describeRollout('the Terraform module', {}, (bed) => {
     ]
     onTestFinished(() => void server.close())
     const apply = async (name: string, program: string, ...more: string[]) => {
-      await writeProject(commands.folder, server, name, { program: [program] })
+      await writeProject(commands.folder, server, name, { program: [program], context: 'prod' })
       await commands.runProgram(tofu, ['init'])
       const { code } = await commands.runProgram(tofu, [...APPLY, ...more])
       return [code, ...(await poolsInState(commands.folder)).sort()]
