@@ -115,7 +115,8 @@ export class VmCluster {
     const container = { readinessProbe: { httpGet: { port: PORT }, periodSeconds: 5, timeoutSeconds: 10 } }
     const items = objectsOf({ name: 'web', replicas: 2, minAvailable: 1, startSeconds: 0, container })
     const web = await hypervisor.file('web.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
-    const files = [web, `${ROOT}deploy/rbac.yaml`, `${ROOT}deploy/records.yaml`].map((file) => `--filename=${file}`)
+    const manifests = ['rbac', 'records', 'test-pod'].map((name) => `${ROOT}deploy/${name}.yaml`)
+    const files = [web, ...manifests].map((file) => `--filename=${file}`)
     await run(join(kubectl, 'kubectl'), [admin, `--cache-dir=${folder}`, 'create', '--validate=false', ...files])
   }
 }

@@ -57,7 +57,8 @@ export class RealVm {
     const options = [`UserKnownHostsFile=${this.#hosts.knownHostsFile}`, 'BatchMode=yes', 'ConnectTimeout=60']
     const login = ['-F', 'none', '-i', join(this.#vm.folder, 'key'), '-p', `${this.#port}`, `ops@${ADDRESS}`]
     const running = promisify(execFile)('ssh', [...options.map((one) => `-o${one}`), ...login, 'sudo sh -e'])
-    running.child.stdin?.end(command)
+    // While the VM boots, ssh can end before it reads. Its exit code then says why.
+    running.child.stdin?.on('error', () => undefined).end(command)
     return (await running).stdout.trim()
   }
 
