@@ -107,6 +107,10 @@ it('loads the CAs of the system', async () => {
   expect(Number.parseInt(stdout, 10)).toBeGreaterThanOrEqual(process.platform === 'darwin' ? 0 : 1)
 })
 
+it.each(['main.tf', 'variables.tf', 'run.sh'])('contains %s of the Terraform module', async (name) => {
+  expect(await textOf(`deploy/terraform/${name}`)).toBe(await readFile(`deploy/terraform/${name}`, 'utf8'))
+})
+
 it('writes its workflow code', async () => {
   const commands = await archive.computer()
 

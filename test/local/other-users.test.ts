@@ -5,6 +5,7 @@ import { runningDevServer, WITHOUT_PROXY } from '../../src/local/dev-server.js'
 import { offerings } from '../support/open-change/bad-change.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { commandsFor } from '../support/rollout/run-commands.js'
+import { freePort } from '../support/run/ports.js'
 
 describeRollout('a client of the local server without the state folder', {}, (bed) => {
   it('can neither approve nor start a job, and its owner can', async () => {
@@ -34,5 +35,23 @@ describeRollout('a client of the local server without the state folder', {}, (be
     expect(offerings(bed)).toEqual(['large', 'small'])
     expect(await commands.run(['approve', 'prod', hold.stage])).toMatchObject({ code: 0 })
     expect([(await run.ended).code, offerings(bed)]).toEqual([0, ['large', 'large']])
+  })
+})
+
+describeRollout('the spec of another cluster with the same name', {}, (bed) => {
+  it('cannot cancel the rollout of this one', async () => {
+    await bed.startCluster({ workers: 2 })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, stages: [{ nodes: 1 }, { approval: true }] })
+    const commands = await commandsFor(spec)
+    const kubeconfig = await bed.kube.kubeconfigFile('admin', `https://127.0.0.1:${await freePort()}`)
+    await commands.file('other.yaml', { ...spec, kubernetes: { kubeconfig } })
+    const run = commands.start(['run', '--yes'])
+    await run.said('noderoll approve')
+
+    const wrong = await commands.run(['cancel', 'other.yaml'])
+
+    expect(wrong.stderr.replace(/\s+/g, ' ')).toContain('give each cluster its own name')
+    expect(await commands.run(['cancel', 'rollout.yaml'])).toMatchObject({ code: 0 })
+    expect([wrong.code === 0, (await run.ended).code]).toEqual([false, 5])
   })
 })

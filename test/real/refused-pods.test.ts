@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { BED, Living, RESIZE } from '../rollout/living/living.js'
-import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
+import { addPolicy } from '../support/kubernetes/admission-policy.js'
 import { BUDGETS } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { allowStartFirst } from '../support/rollout/start-first-role.js'
@@ -13,7 +13,7 @@ describeRollout('a Deployment whose new pods an admission policy denies', BED, (
   const ops = new Living(bed)
 
   const denyPods = () =>
-    addPodPolicy(ops.api, { name: 'registry', operation: 'CREATE', expression: 'false', message: DENIAL })
+    addPolicy(ops.api, { name: 'registry', operation: 'CREATE', expression: 'false', message: DENIAL })
 
   it('keeps its last pod, although its budget allows the eviction, and goes on after the repair', async () => {
     await ops.start(2)

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
+import { addPolicy } from '../support/kubernetes/admission-policy.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { planOf } from '../support/rollout/jobs.js'
 import { allowTestPod } from '../support/rollout/test-pod-role.js'
@@ -19,7 +19,7 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     const pool = await startOldPool(bed, 'restart', 2)
     await allowTestPod(bed)
     const expression = "object.spec.containers.all(one, one.image.startsWith('registry.example/'))"
-    await addPodPolicy(api, { name: 'own-registry', operation: 'CREATE', expression, message: 'unknown registry' })
+    await addPolicy(api, { name: 'own-registry', operation: 'CREATE', expression, message: 'unknown registry' })
     await bed.startWorker()
     const since = (await api.ok('GET', `${NAMESPACE}/pods`)).metadata.resourceVersion
 

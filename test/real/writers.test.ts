@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { addPodPolicy } from '../support/kubernetes/pod-policy.js'
+import { addPolicy } from '../support/kubernetes/admission-policy.js'
 import { outcomeOf, sayEnd } from '../support/open-change/ends.js'
 import { PODS, podsOf } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
@@ -31,7 +31,7 @@ describeRollout('a writer whose stop the admission does not pass', {}, (bed) => 
   it('is refused if a policy forbids its stop, and evicted once its data is given up', async () => {
     const expression = '!has(object.spec.activeDeadlineSeconds)'
     const { most, warnings } = await startWith(() =>
-      addPodPolicy(bed.kube.api, { name: 'guard', operation: 'UPDATE', expression, message: 'no deadlines' }),
+      addPolicy(bed.kube.api, { name: 'guard', operation: 'UPDATE', expression, message: 'no deadlines' }),
     )
 
     const end = await bed.roll({ ...SPEC, acceptDataLoss: { workloads: ['default/db'] } })

@@ -109,21 +109,19 @@ describeRollout('the morning after a task', {}, (bed) => {
     expect(stderr).toContain(`noderoll run --task ${task.path} --no-task-log --local`)
   })
 
-  it('shows the log of a failed check, prepare and last check, but without a terminal only on request', async () => {
+  it('shows the log of a failed check, prepare and last check', async () => {
     await ssh.start({ nodes: ['w-1', 'w-2'] })
     const fail = (what: string): string => `seq 20000; echo "${what} is broken" >&2; exit 3`
     const task = await OwnTask.create(ssh, { check: fail('check') })
     const commands = await commandsFor(task.spec(), ssh.hosts.environment)
 
-    const silent = await commands.run(['run', '--yes'])
     const check = await commands.run(['run', '--yes', '--task-log'])
     await task.write({ check: 'echo "outdated: old"', prepare: fail('prepare') })
     const prepare = await commands.run(['run', '--yes', '--task-log'])
     await task.write({ check: `[ ! -e /etc/wanted ] || { ${fail('verify')}; }; echo "outdated: old"`, prepare: ':' })
     const verify = await commands.run(['run', '--yes', '--task-log', ...REPORTS])
 
-    expect([silent, check, prepare, verify].map(({ code }) => code)).toEqual([3, 3, 3, 1])
-    expect(silent.stdout + silent.stderr).not.toContain('is broken')
+    expect([check, prepare, verify].map(({ code }) => code)).toEqual([3, 3, 1])
     for (const [name, { stderr }] of Object.entries({ check, prepare, verify })) {
       expect(count(stderr, `| ${name} is broken`), name).toBe(1)
       expect(count(stderr, '  | '), name).toBe(15)

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { offerings } from '../../support/open-change/bad-change.js'
+import { applicationLines } from '../../../src/core/outages/application-lines.js'
+import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { remediesOf, remedyOf } from '../../support/open-change/remedies.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
@@ -83,6 +84,35 @@ describeRollout('safe by default', {}, (bed) => {
 
     expect(sayEnd(await bed.roll(LARGE))).toMatch(/DrainRefused.*--accept-data-loss default\/db/s)
     expect([bed.acts(), await nodesOf(bed, 'db')]).toEqual([[], ['w-1']])
+  })
+
+  it('repairs a failed node before it refuses the data on a later one, and then begins no other', async () => {
+    await start(3)
+    await placeStore('w-3')
+    const path = `${PODS}/${(await podsOf(bed.kube.api, 'db'))[0]?.metadata.name}`
+    const setSafe = (value: string | null) =>
+      bed.kube.api.ok('PATCH', path, {
+        metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': value } },
+      })
+    await setSafe('true')
+    const repair = makeChangeBad(bed, hasOffering('large'), { neverReady: true })
+    bed.expiresAt = /^verifyHealth.*not ready/
+    expect(outcomeOf(await bed.roll(LARGE))).toBe('VerifyFailed')
+    bed.expiresAt = null
+    await setSafe(null)
+    repair()
+
+    expect(sayEnd(await bed.roll(LARGE))).toMatch(/data of default\/db/)
+    expect([offerings(bed), await cordonedNodes(bed)]).toEqual([['large', 'small', 'small'], []])
+  })
+
+  it('names a Job that it has ended for good, and does not say that nothing went down', async () => {
+    await start()
+    await placeJob(['w-1'], { backoffLimit: 0 })
+
+    const end = await bed.roll({ ...LARGE, acceptDataLoss: { workloads: ['default/backup'] } })
+
+    expect(applicationLines(Object(end).result.applications)).toEqual(['Ended for good: default/backup'])
   })
 
   it('refuses a pod without a controller, and a pod with two PDBs', async () => {

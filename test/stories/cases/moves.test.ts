@@ -56,6 +56,12 @@ describe('a good move', () => {
     expect(end.result?.allClear).toBeUndefined()
   })
 
+  it('says which new nodes were too full for a test pod', async () => {
+    const [end] = await move({ apps: [WEB, DNS], network: { hasFullNodes: true }, steps: [step({ soak: '10s' })] })
+
+    expect(end).toMatchObject({ verdict: 'all-clear', result: { drain: { untested: [saying(/n-1.*free slot/)] } } })
+  })
+
   it('names the CronJobs that it has not seen run', async () => {
     const [end] = await move({ cronJobs: [{ name: 'nightly' }, { name: 'report', every: 120 }] })
 

@@ -9,13 +9,14 @@ const CORE = { apiGroups: [''], apiVersions: ['v1'] }
 const PROBE = { metadata: { name: 'policy-probe' } }
 
 /**
- * Admits only the pods for which the expression is true, until the test ends or calls the returned function.
+ * Admits only the objects for which the expression is true, until the test ends or calls the returned function.
  * The API server reloads its policies once a second, so a deleted one could still reach the next test. The policy
  * therefore also denies one ConfigMap, whose dry run shows whether it is in force.
  */
-export async function addPodPolicy(
+export async function addPolicy(
   api: KubeApi,
   { name, operation, expression, message }: Record<'name' | 'operation' | 'expression' | 'message', string>,
+  resource = 'pods',
 ): Promise<() => Promise<void>> {
   const isInForce = async () =>
     (await api.call('POST', '/api/v1/namespaces/default/configmaps?dryRun=All', PROBE)).text.includes(message)
@@ -25,10 +26,10 @@ export async function addPodPolicy(
   }
   onTestFinished(remove)
   const resourceRules = [
-    { ...CORE, operations: [operation], resources: ['pods'] },
+    { ...CORE, operations: [operation], resources: [resource] },
     { ...CORE, operations: ['CREATE'], resources: ['configmaps'], resourceNames: [PROBE.metadata.name] },
   ]
-  const validations = [{ expression: `request.resource.resource == 'pods' && (${expression})`, message }]
+  const validations = [{ expression: `request.resource.resource == '${resource}' && (${expression})`, message }]
   await api.ok('POST', POLICIES, { metadata: { name }, spec: { matchConstraints: { resourceRules }, validations } })
   await api.ok('POST', BINDINGS, { metadata: { name }, spec: { policyName: name, validationActions: ['Deny'] } })
   await waitUntil(isInForce, { for: 'the policy' })
