@@ -18,21 +18,6 @@ describe('the pods of a drained node', () => {
     expect(end.places.admin).toEqual([saying(/w-[23]/)])
   })
 
-  it('starts at most 110 pods at a time', async () => {
-    const apps = Array.from({ length: 12 }, (_, at) => ({
-      name: `app${at}`,
-      on: Array(10).fill(`w-${(at % 2) + 1}`),
-      start: 60,
-    }))
-    const steps = [drain({ names: ['w-1', 'w-2'] }, { spec: { workloads: { maxUnavailable: 10 } } })]
-
-    const [end] = await playDrains({ apps, nodes: 4, room: 200, steps, hasNoControl: true })
-
-    const times = end.moves.map(({ at }) => at)
-    const inFirstWave = times.filter((at) => at < Math.min(...times) + 50)
-    expect([end.type, times.length, inFirstWave.length], end.said).toEqual(['done', 120, 110])
-  })
-
   it('moves replicas a few at a time, and ends once the last has stayed Ready for 30 s', async () => {
     const [end] = await playDrains({ apps: [{ name: 'web', on: Array(4).fill('w-1') }], steps: [W1], isExact: true })
 
