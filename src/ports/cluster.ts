@@ -48,6 +48,13 @@ export interface Readyz {
 export const RECENT_SECONDS = 60
 
 /** Sends requests to one Kubernetes cluster. Every error is a `PortError`, for example of kind `notFound`. */
+export interface JobRetries {
+  /** How many more pods of the Job may fail. Without the permission to read it, none may. */
+  readonly retries: number
+  /** One entry for each of its running pods. */
+  readonly nodesOfPods: readonly string[]
+}
+
 export interface Cluster extends Workloads, PodMoves {
   readonly testPods: TestPods
   /** UID of the namespace `kube-system`, which identifies the cluster (CKS-00). */
@@ -84,8 +91,9 @@ export interface Cluster extends Workloads, PodMoves {
   keepPodsOn(nodeName: string, onChange: () => void, beginsWithCache?: boolean): Kept<PodRecord>
   /** Checks whether a DaemonSet exists. A pod can refer to a DaemonSet that has been deleted. */
   daemonSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
-  /** Returns how many more pods of a Job may fail. Without the permission, none may. */
-  retriesOfJob(namespace: string, name: string, signal: Deadline): Promise<number>
+  retriesOfJob(namespace: string, name: string, signal: Deadline): Promise<JobRetries>
+  /** By `namespace/name`, each Job and CronJob, with the CronJob that owns it. Null without the permission. */
+  jobOwners(signal: Deadline): Promise<ReadonlyMap<string, string | null> | null>
   /** Evicts the pod with this UID. If `graceSeconds` is null, the pod's own grace period applies. */
   evict(pod: PodRecord, graceSeconds: number | null, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of `evict`. It takes nothing from a disruption budget. */

@@ -35,8 +35,8 @@ export async function readPlanPods(
   const written = await withLastRuns(
     step.connections.cluster,
     await volumes.addTo(listed.map(asSuccessor)),
-    job?.drain ? rolesIn(nodes, job.drain).sources : [],
     step.attempt.signal,
+    job?.drain ? rolesIn(nodes, job.drain).sources : [],
   )
   const pods = withHiddenRules(written, nodes, workloads).map((pod) => withRunOnce(pod, policy))
   const refused = new Set(workloads.flatMap((one) => (one.getsNoSuccessors ? one.id : [])))

@@ -9,7 +9,7 @@ import { Mirror } from './client/mirror.js'
 import { find, get, list, METADATA } from './client/objects.js'
 import { Watch } from './client/watch.js'
 import { controlPlanePods, etcdReady, readyzAt, recentControlPlanePods, serverVersion } from './control-plane.js'
-import { retriesOfJob } from './jobs.js'
+import { jobOwners, retriesOfJob } from './jobs.js'
 import { externalServices } from './load-balancers.js'
 import { NodeCache } from './nodes/node-cache.js'
 import { nodeEventCall } from './nodes/node-event.js'
@@ -109,6 +109,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       const path = objectPath('/apis/apps/v1', 'daemonsets', namespace, name)
       return (await find(api, { doing: `read DaemonSet ${namespace}/${name}`, path }, ANY, signal)) !== null
     },
+    jobOwners: (signal) => jobOwners(api, signal),
     retriesOfJob: (namespace, name, signal) => retriesOfJob(api, namespace, name, signal),
     ...podMoves(api, pods.recordOf),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),

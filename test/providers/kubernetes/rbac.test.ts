@@ -59,6 +59,7 @@ it('deploy/rbac.yaml grants exactly the permissions that noderoll uses', async (
     await cluster.workload(`${kind} default/web`, patient())
   await cluster.allWorkloads(patient())
   await cluster.podTemplates(patient())
+  await cluster.jobOwners(patient())
   await cluster.retriesOfJob('default', 'backup', patient())
   await cluster.leaseRenewal('w-1', patient())
   await cluster.budgets('default', patient())

@@ -7,7 +7,6 @@ import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, BUDGETS, PODS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowDrain, cordonedNodes, drainSpec, nodesOf, withEmptyDir } from '../../support/rollout/drain-shell.js'
-import { planOf } from '../../support/rollout/jobs.js'
 import { followPods, place } from '../../support/rollout/placed-pods.js'
 import type { Node } from '../../support/rollout/rollout-bed.js'
 import { allowTestPod } from '../../support/rollout/test-pod-role.js'
@@ -46,7 +45,12 @@ describeRollout('safe by default', {}, (bed) => {
     ]
     for (const [at, nodeName] of nodes.entries())
       await api.ok('POST', PODS, {
-        metadata: { name: `backup-${at + 1}`, labels: { app: 'backup' }, annotations, ownerReferences },
+        metadata: {
+          name: `backup-${at + 1}`,
+          labels: { app: 'backup', 'job-name': 'backup' },
+          annotations,
+          ownerReferences,
+        },
         spec: { ...spec, nodeName },
       })
     await waitUntil(async () => (await serving(api, 'backup')).length === nodes.length, { for: 'the job' })
@@ -217,11 +221,11 @@ describeRollout('safe by default', {}, (bed) => {
     await Promise.all([start(3), allowDrain(bed)])
     await placeJob(['w-1', 'w-2'], { backoffLimit: 1 })
     const spec = { ...drainSpec(bed, { names }), drain: { timeout: '3s' } }
-    const { findings = [] } = await planOf(bed, spec)
+    const { findings = [] } = await (await bed.startType('planRollout', spec)).result()
 
     const end = await bed.endOf(await bed.start(spec))
 
-    const isForeseen = findings.some(({ code }) => code === 'jobAwaited')
+    const isForeseen = findings.some(({ code }: { code: string }) => code === 'jobAwaited')
     expect([outcomeOf(end), (await podsOf(bed.kube.api, 'backup')).length, isForeseen]).toEqual(expected)
   })
 
