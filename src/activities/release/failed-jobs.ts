@@ -1,29 +1,39 @@
 // A job that has failed on the new nodes may not run again within the next soak. So its failure outlasts the move.
 
+import { withoutMinute } from '../../core/drain/job-runs.js'
 import { withRuns } from '../../core/forecast/new-nodes.js'
 import { type Change, union } from '../../core/model/change.js'
+import type { StoredDrain } from '../../core/model/node-drain.js'
 import type { ClusterRecord } from '../../core/model/record.js'
-import { withoutKind } from '../../core/model/workload-state.js'
 import { bounded } from '../../core/text/lists.js'
 import type { Step } from '../run/define-step.js'
 
-/** Adds the jobs that have failed in an earlier move to the same nodes, and can still run. */
-export async function withEarlierFailures(step: Step, change: Change, record: ClusterRecord): Promise<Change> {
-  const { drain } = change
-  const earlier = Object.entries(record.failedJobs ?? {}).find(([to]) => to === drain?.to)?.[1]
-  if (drain === undefined || earlier === undefined) return change
-  const templates = await step.connections.cluster.podTemplates(step.attempt.signal)
-  const existing = earlier.filter((job) => templates?.some(({ id }) => withoutKind(id) === job) ?? true)
-  const failedJobs = union(existing, drain.failedJobs ?? [])
-  return { ...change, drain: { ...drain, ...withRuns({ ...drain, failedJobs }, [], []) } }
+type Jobs = Pick<StoredDrain, 'failedJobs' | 'succeededJobs'>
+
+/** Adds the jobs that have failed in an earlier move to the same nodes, unless they are deleted. */
+export async function withEarlierFailures(step: Step, drain: StoredDrain, record: ClusterRecord): Promise<Jobs> {
+  const { failedJobs = [], succeededJobs = [] } = drain
+  const earlier = Object.entries(record.failedJobs ?? {}).find(([to]) => to === drain.to)?.[1] ?? []
+  if (earlier.length + failedJobs.length === 0) return { failedJobs, succeededJobs }
+  const owners = await step.connections.cluster.jobOwners(step.attempt.signal)
+  const existing = owners && new Set([...owners.keys()].map(withoutMinute))
+  // A run from `kubectl create job --from` can have any name.
+  const named = (jobs: readonly string[]): string[] => union(jobs.map((job) => owners?.get(job) ?? job))
+  const failed = named([...earlier.filter((job) => existing?.has(job) ?? true), ...failedJobs])
+  return withRuns({ failedJobs: failed, succeededJobs: named(succeededJobs) }, [], [])
 }
 
+/** A move that has stopped has `judged` no job. It then only adds what it has seen. */
 export function failuresToStore(
   { failedJobs }: ClusterRecord,
-  { drain }: Change,
-  jobs: readonly string[] = [],
+  { drain = {} }: Change,
+  judged: readonly string[] | undefined,
 ): ClusterRecord['failedJobs'] {
-  const all = { ...failedJobs, ...(drain?.to !== undefined && { [drain.to]: bounded(jobs) }) }
-  const left = Object.entries(all).filter(([, names]) => names.length > 0)
+  const all = new Map(Object.entries(failedJobs ?? {}))
+  if (drain.to !== undefined) {
+    const seen = withRuns({ ...drain, failedJobs: union(all.get(drain.to) ?? [], drain.failedJobs ?? []) }, [], [])
+    all.set(drain.to, bounded(judged ?? seen.failedJobs))
+  }
+  const left = [...all].filter(([, names]) => names.length > 0)
   return left.length > 0 ? Object.fromEntries(left) : null
 }

@@ -13,6 +13,7 @@ import type { ClusterFacts } from '../cluster/facts.js'
 import { readMove } from '../cluster/read-move.js'
 import type { Step } from '../run/define-step.js'
 import { testLateNodes } from '../test-pod/test-new-nodes.js'
+import { withEarlierFailures } from './failed-jobs.js'
 
 type Judged = Pick<DrainAccount, 'watched' | 'doubts' | 'ignored' | 'unseenJobs' | 'untested'> &
   Pick<StoredDrain, 'failedJobs'>
@@ -27,7 +28,8 @@ export async function judgeMove(
 ): Promise<Judged> {
   const sinceMs = Date.parse(since)
   const move = await readMove(step, facts, stored, policy)
-  const drain = { ...stored, ...withRuns(stored, move.pods.runsSince(sinceMs), move.targets) }
+  const seen = { ...stored, ...withRuns(stored, move.pods.runsSince(sinceMs), move.targets) }
+  const drain = { ...seen, ...(await withEarlierFailures(step, seen, facts.record.value)) }
   const end = { drain, down, moved: workloads.map(({ id }) => id), seconds: (Date.now() - sinceMs) / 1000 }
   const { doubts, ignored } = doubtsAfterMove(move, end)
   const { faults, whyUntested, gap, skipped } = await testLateNodes(

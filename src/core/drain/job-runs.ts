@@ -16,7 +16,11 @@ export interface JobRun {
 
 /** Returns the name of its CronJob, or else of its owner or of the pod. */
 export function jobNameOf(pod: PodRecord): string {
-  return pod.controller?.kind === 'Job' ? nameToAccept(pod).replace(MINUTE_OF_RUN, '') : nameToAccept(pod)
+  return pod.controller?.kind === 'Job' ? withoutMinute(nameToAccept(pod)) : nameToAccept(pod)
+}
+
+export function withoutMinute(job: string): string {
+  return job.replace(MINUTE_OF_RUN, '')
 }
 
 /** Returns null for any other pod, and for a run that has shown nothing about its node. */
