@@ -22,7 +22,7 @@ const TEXTS = {
   'Go back': 'move the pods back to the old nodes',
   'To use again': 'give the emptied nodes back',
   'Or ignore': 'start the same drain again, without the doubts about these names',
-  'Or dismiss': 'end the protection of the old nodes, if no doubt matters',
+  'Or unprotect': 'end the protection of the old nodes, if no doubt matters',
 }
 
 function way(label: keyof typeof TEXTS): Pick<Remedy, 'label' | 'text'> {
@@ -42,7 +42,7 @@ export function waysAfterDrain(
 ): Remedy[] {
   const [first, ...later] = safestFirst(ofSteps.filter(({ kind }) => kind !== 'skip' && kind !== 'undo'))
   const timeout: string | undefined = first?.isCure && Object(first.spec?.drain).timeout
-  const command = drain.command && [...drain.command, ...(timeout ? ['--timeout', timeout] : [])]
+  const command = drain.command && (timeout ? withTimeout(drain.command, timeout) : drain.command)
   const again = { workflow: SAME_ROLLOUT, ...(command && { [first?.command ? 'retry' : 'command']: command }) }
   const isCure = first !== undefined && (first.kind === 'repair' || first.isCure)
   const usual: Remedy = {
@@ -55,6 +55,14 @@ export function waysAfterDrain(
   const others = [...(isCure || !first ? [] : [first]), ...later, ...(applications?.remedies ?? [])]
   const back = waysBackOf(drain)
   return hasHarm(applications) ? [...back, ...on, ...others] : [...on, ...back, ...others]
+}
+
+function withTimeout(command: readonly string[], timeout: string): string[] {
+  return [
+    ...command.filter((word, at) => word !== '--timeout' && command[at - 1] !== '--timeout'),
+    '--timeout',
+    timeout,
+  ]
 }
 
 /** Returns what a user can do after a drain that is done. */
@@ -72,7 +80,7 @@ export function waysAfterDone(drain: DrainAccount): Remedy[] {
     ...ignoring(drain),
     {
       kind: 'release',
-      ...way('Or dismiss'),
+      ...way('Or unprotect'),
       command: ['noderoll', 'release', '--file', 'SPEC'],
       workflow: { type: 'releaseCluster' },
     },

@@ -47,7 +47,11 @@ describeRollout('the Terraform module', {}, (bed) => {
     await write('blue')
     expect(await commands.runProgram(tofu, ['init'])).toMatchObject({ code: 0 })
 
-    expect(await apply('blue')).toEqual({ code: 0, pools: ['blue'], text: expect.stringContaining('nothing to move') })
+    expect(await apply('blue')).toEqual({
+      code: 0,
+      pools: ['blue'],
+      text: expect.stringMatching(/^(?!.*settings).*nothing to move/),
+    })
     await place(bed, 'web', { on: ['blue'], startMs: 0 })
     await addBarePod(bed.kube.api, 'debug', 'blue')
     expect(await apply('green')).toEqual(keptAfter(/default\/debug/))
