@@ -78,15 +78,19 @@ describeRollout('safe by default', {}, (bed) => {
     expect(done).toMatchObject({ result: { outcome: 'done', applications: { lost: { data: ['default/db'] } } } })
   })
 
-  it('keeps the data of a pod that arrives after the start', async () => {
+  it.each([
+    ['emptyDir', {}],
+    ['hostPath', { path: '/srv/db' }],
+  ])('keeps the data in the %s of a pod that arrives after the start', async (kind, source) => {
     await start()
     bed.beforeStep = async (activity) => {
       if (activity !== 'preflightBatch') return
       bed.beforeStep = null
-      await placeStore('w-1')
+      const spec = { ...withEmptyDir('/data'), volumes: [{ name: 'files', [kind]: source }] }
+      await place(bed, 'db', { on: ['w-1'], startMs: 0, spec })
     }
 
-    expect(sayEnd(await bed.roll(LARGE))).toMatch(/DrainRefused.*--accept-data-loss default\/db/s)
+    expect(sayEnd(await bed.roll(LARGE))).toMatch(/would lose the data.*--accept-data-loss default\/db/s)
     expect([bed.acts(), await nodesOf(bed, 'db')]).toEqual([[], ['w-1']])
   })
 
