@@ -18,6 +18,15 @@ describe('the pods of a drained node', () => {
     expect(end.places.admin).toEqual([saying(/w-[23]/)])
   })
 
+  it('waits beyond its time limit for a PDB that the pods of the other nodes use in turn', async () => {
+    const names = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6']
+    const apps = [{ name: 'web', on: names, start: 240, budget: true } as const]
+
+    const [end] = await playDrains({ nodes: 8, apps, steps: [drain({ names })], hasNoControl: true })
+
+    expect(end).toMatchObject({ type: 'done', cordoned: names, fewest: { web: 5 } })
+  })
+
   it('moves replicas a few at a time, and ends once the last has stayed Ready for 30 s', async () => {
     const [end] = await playDrains({ apps: [{ name: 'web', on: Array(4).fill('w-1') }], steps: [W1], isExact: true })
 
