@@ -47,7 +47,6 @@ export interface Readyz {
 /** Maximum age of the nodes that `recentNodes` returns, in seconds. */
 export const RECENT_SECONDS = 60
 
-/** Sends requests to one Kubernetes cluster. Every error is a `PortError`, for example of kind `notFound`. */
 export interface JobRetries {
   /** How many more pods of the Job may fail. Without the permission to read it, none may. */
   readonly retries: number
@@ -55,6 +54,7 @@ export interface JobRetries {
   readonly nodesOfPods: readonly string[]
 }
 
+/** Sends requests to one Kubernetes cluster. Every error is a `PortError`, for example of kind `notFound`. */
 export interface Cluster extends Workloads, PodMoves {
   readonly testPods: TestPods
   /** UID of the namespace `kube-system`, which identifies the cluster (CKS-00). */
