@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { answer } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { nodesOf } from '../../support/rollout/drain-shell.js'
 import { stopped } from '../../support/rollout/jobs.js'
 import { installDriver } from '../../support/rollout/own-driver.js'
 import { place } from '../../support/rollout/placed-pods.js'
@@ -46,7 +47,7 @@ describeRollout('a login that sees too little', { proxy: true }, (bed) => {
     expect(await (await bed.startType('clusterStatus', bed.target())).result()).toMatchObject({ cluster: 'prod' })
   })
 
-  it('does not call a job done whose workloads it can no longer read', async () => {
+  it('begins no node whose workloads it can no longer read', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'web', { on: ['w-1'], startMs: 0 })
     await bed.startWorker()
@@ -57,6 +58,7 @@ describeRollout('a login that sees too little', { proxy: true }, (bed) => {
 
     const rule = expect.stringContaining('resources: [deployments], verbs: [get]')
     expect(end).toMatchObject({ type: 'NotAllowed', message: rule })
-    expect(bed.acts().filter((act) => act.startsWith('stop')).length).toBeLessThan(2)
+    expect(bed.acts()).toEqual([])
+    expect(await nodesOf(bed, 'web')).toEqual(['w-1'])
   })
 })
