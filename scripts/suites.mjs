@@ -35,6 +35,7 @@ export const QUICK = [
   'test/providers/ssh/inventory.test.ts',
   'test/providers/ssh/release.test.ts',
   'test/compatibility/stored.test.ts',
+  'test/compatibility/stored-state-folder.test.ts',
   'test/worker/config.test.ts',
   'test/worker/world.test.ts',
   'test/client/connection-settings.test.ts',

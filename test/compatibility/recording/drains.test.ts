@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest'
-import { addBudget, evictions } from '../../support/rollout/batch-pods.js'
+import { addBudget, evictions, PODS } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowDrain, cordonedNodes, drainSpec, startTwoPools, withEmptyDir } from '../../support/rollout/drain-shell.js'
 import { place } from '../../support/rollout/placed-pods.js'
 import { allowTestPod } from '../../support/rollout/test-pod-role.js'
+import { serving } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 import { Recorder } from './recorder.js'
 
@@ -64,5 +65,46 @@ describeRollout('the scenes of drains and moves', { judgesItself: true }, (bed) 
     await record.objects('doubted', /doubts.*noderoll.io\/left-files/)
 
     expect(await cordonedNodes(bed)).toEqual(['w-1', 'w-2'])
+  })
+
+  it('a move whose job has failed on a new node', async () => {
+    const { api } = bed.kube
+    await startTwoPools(bed)
+    await place(bed, 'web', { on: ['w-1'], startMs: 0 })
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'main', image: 'registry.example/report:1' }] }
+    const { metadata } = await api.ok('POST', '/apis/batch/v1/namespaces/default/jobs', {
+      metadata: { name: 'report' },
+      spec: { suspend: true, template: { spec } },
+    })
+    const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'report', uid: metadata.uid, controller: true }
+    await api.ok('POST', PODS, {
+      metadata: { name: 'report-1', labels: { app: 'report' }, ownerReferences: [owner] },
+      spec: { ...spec, nodeName: 'w-3' },
+    })
+    await waitUntil(async () => (await serving(api, 'report')).length === 1, { for: 'the job' })
+    await api.ok('PATCH', `${PODS}/report-1/status`, { status: { phase: 'Failed' } })
+    await Promise.all([allowDrain(bed), allowTestPod(bed)])
+    await record.startWorker()
+
+    await record.rollout('move-with-failed-job', drainSpec(bed, MOVE), 'Incomplete')
+    await record.objects('failed-job', /failedJobs.*default\/report/)
+
+    expect(await cordonedNodes(bed)).toEqual(['w-1', 'w-2'])
+  })
+
+  it('the state folder of a command that is killed in its drain', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+    await addBudget(bed.kube.api, 'db', 1)
+    const kubeconfig = await bed.kube.kubeconfigFile('admin', bed.kube.url, { context: 'prod' })
+    const [computer, start] = [await record.computer({}), await bed.kube.audit.mark()]
+
+    const drain = computer.start(['drain', 'w-1', '--yes'], { KUBECONFIG: kubeconfig })
+    const isBlocked = async () => (await evictions(bed.kube, start)).some(({ code }) => code === 429)
+    await waitUntil(isBlocked, { for: 'a refused eviction', timeoutMs: 180_000, everyMs: 200 })
+    await drain.kill()
+
+    await record.stateFolder('state-folder', computer, /drains\/prod.*keys\/secret.*targets\/prod/)
+    expect(await cordonedNodes(bed)).toEqual(['w-1'])
   })
 })

@@ -1,9 +1,10 @@
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { glob, readFile, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect } from 'vitest'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import type { Signatures } from '../../../src/local/signatures.js'
 import type { WirePod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { PODS } from '../../support/rollout/batch-pods.js'
@@ -115,6 +116,22 @@ export class Recorder {
       files[path] = Buffer.from(await host.run(`base64 '${path}'`), 'base64').toString()
     expect(Object.keys(files).join()).toMatch(mustContain)
     if (RECORDED_RELEASE !== undefined) await saveFixture(`${name}.json.gz`, gzipSync(JSON.stringify(files)))
+  }
+
+  /** Saves the files of a state folder without Temporal's database, and a payload that the release has signed there. */
+  async stateFolder(name: string, computer: CommandBed, mustContain: RegExp): Promise<void> {
+    const folder = join(computer.folder, '.local/state/noderoll')
+    const paths = (await Array.fromAsync(glob('{drains,keys,targets}/*', { cwd: folder }))).sort()
+    expect(paths.join()).toMatch(mustContain)
+    if (RECORDED_RELEASE === undefined) return
+    const files: Record<string, string> = {}
+    for (const path of paths) files[path] = await readFile(join(folder, path), 'utf8')
+    const cluster = basename(paths.at(-1) ?? '', '.json')
+    const release = await moduleOf<{ Signatures: typeof Signatures }>(RECORDED_RELEASE, 'local/signatures')
+    const context = { type: 'workflow', namespace: 'default', workflowId: `cluster-rollout/${cluster}` } as const
+    const payload = { metadata: { encoding: Buffer.from('json/plain') }, data: Buffer.from('"an input"') }
+    const [signed] = await new release.Signatures(folder).signing.encode([payload], context)
+    await saveFixture(`${name}.json.gz`, gzipSync(JSON.stringify({ files, cluster, context, signed })))
   }
 }
 
