@@ -12,7 +12,7 @@ const { out, official, onlyCheck } = new Command('npm run archive --')
     'Build one archive with noderoll, Node.js and the Temporal CLI, for this platform, and check as one file',
   )
   .option('--out <folder>', 'Write the files and their checksums to this folder', join(ROOT, 'archives'))
-  .option('--official', 'Take both programs only from their makers, as a published archive must', false)
+  .option('--official', 'Take the Temporal CLI only from its makers, as a published archive must', false)
   .option('--only-check', 'Write only check as one file, which needs no download of a program', false)
   .parse()
   .opts()

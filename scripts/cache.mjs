@@ -1,5 +1,6 @@
 // Stores built and downloaded programs in a cache folder outside the checkout. This file uses only built-in Node.js
 // modules, because it also runs before `npm ci`.
+import './require-node.mjs'
 import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
 import { mkdir, mkdtemp, open, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises'

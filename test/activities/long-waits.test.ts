@@ -65,7 +65,10 @@ describe('an error that a step retries', () => {
     } as unknown as Client
     let heartbeatDetails = before
     for (const [index, one] of tries.entries()) {
-      const environment = new MockActivityEnvironment({ attempt: index + 1, heartbeatDetails }, { client })
+      const environment = new MockActivityEnvironment(
+        { attempt: index + 1, heartbeatDetails },
+        { client: client as never },
+      )
       environment.on('heartbeat', (details) => {
         heartbeatDetails = details
       })

@@ -1,6 +1,6 @@
 export type Group<T> = [T, ...T[]]
 
-/** Like `Map.groupBy`, which Node.js 20 lacks. Leaves out the items whose key is null. */
+/** Unlike `Map.groupBy`, it leaves out the items whose key is null, and its type says that no group is empty. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K | null): Map<K, Group<T>> {
   const groups = new Map<K, Group<T>>()
   for (const item of items) {

@@ -86,7 +86,10 @@ export function runner(world: World): Run {
     for (let attempt = 1; ; attempt++) {
       const info = { attempt, heartbeatDetails, scheduledTimestampMs }
       // Log only errors, because these tests cause many refused requests.
-      const environment = new MockActivityEnvironment(info, { logger: new DefaultLogger('ERROR'), client: ADMITS })
+      const environment = new MockActivityEnvironment(info, {
+        logger: new DefaultLogger('ERROR'),
+        client: ADMITS as never,
+      })
       environment.on('heartbeat', (details: unknown) => {
         heartbeatDetails = details
       })
