@@ -25,9 +25,7 @@ esac
 # Drivers find node on the PATH, and the local server finds temporal there.
 export NODEROLL_ARCHIVE_BIN="$root/bin"
 export PATH="$root/bin${PATH:+:$PATH}"
-# Like kubectl, also trust the CAs of the system.
-export NODE_USE_SYSTEM_CA="${NODE_USE_SYSTEM_CA-1}"
-# The OpenSSL of conda-forge's Node.js looks for them in the folder of its own build.
+# The OpenSSL of conda-forge's Node.js looks for the CAs of the system in the folder of its own build.
 if [ -d "$root/lib" ] && [ -d /etc/ssl/certs ]; then
   export SSL_CERT_DIR="${SSL_CERT_DIR:-/etc/ssl/certs}"
 fi

@@ -1,4 +1,5 @@
 import { Command, Help } from 'commander'
+import { trustSystemCas } from '../http/system-cas.js'
 import { examplesOf } from './input/examples.js'
 import { insteadOf } from './input/guesses.js'
 import { addGlobalOptions } from './input/options.js'
@@ -18,6 +19,7 @@ export function programOf(groups: CommandGroups, version: string, knownSpec: Kno
     .version(version, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
     .exitOverride()
+    .hook('preAction', () => trustSystemCas(process.env))
     .configureHelp({
       showGlobalOptions: true,
       formatHelp: helpWithCommandsFirst,

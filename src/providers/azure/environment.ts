@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { rootCertificates } from 'node:tls'
+import { getCACertificates } from 'node:tls'
 import { z } from 'zod'
 import { PortError } from '../../ports/errors.js'
 
@@ -87,7 +87,7 @@ function certificatesIn(file: string, context: z.RefinementCtx): readonly string
     const certificates = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
     if (certificates.length === 0) throw new Error('the file contains no PEM certificate')
     for (const certificate of certificates) new X509Certificate(certificate)
-    return [...rootCertificates, text]
+    return [...getCACertificates(), text]
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
     const fix = 'write the path of a readable file with PEM certificates'
