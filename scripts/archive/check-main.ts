@@ -19,7 +19,7 @@ if (first !== 'check' && NAMES.split('|').includes(first)) {
 const nearby = relative('.', file)
 const start = sayCommand(['node', nearby.startsWith('..') ? file : nearby])
 spellCommands((command) => (command === 'check' ? start : `noderoll ${command}`))
-await runProgram(
+void runProgram(
   (knownSpec) => programOf({ 'Commands:': [addCheck] }, packageJson.version, knownSpec),
   [node, file, ...(first === 'check' ? [] : ['check']), ...words],
 )

@@ -6,7 +6,7 @@ import { run } from '../cache.mjs'
 import { ROOT } from '../install.mjs'
 import { PLATFORM, portableNode } from '../programs/portable-node.mjs'
 import { pinnedTemporalCli } from '../programs/temporal-cli.mjs'
-import { bundlePrograms } from './bundle.mjs'
+import { addNativeLibrary, bundlePrograms, bundleWorkflows } from './bundle.mjs'
 import { checkFile } from './check-file.mjs'
 import { licenseTexts } from './licenses.mjs'
 
@@ -71,7 +71,7 @@ async function writeChecksum(out, file) {
  * @param {boolean} onlyOfficial
  */
 async function addPrograms(root, onlyOfficial) {
-  const node = await portableNode({ onlyOfficial })
+  const node = await portableNode()
   const temporal = await pinnedTemporalCli({ onlyOfficial })
   await cp(node.path, root, { recursive: true })
   await cp(temporal.path, join(root, 'bin/temporal'))
@@ -83,7 +83,9 @@ async function addPrograms(root, onlyOfficial) {
 
 /** @param {string} root */
 async function addNoderoll(root) {
-  const bundled = await bundlePrograms(join(root, 'dist'))
+  const dist = join(root, 'dist')
+  const bundled = [...(await bundlePrograms(dist)), ...(await bundleWorkflows(dist))]
+  await addNativeLibrary(root)
   await writeFile(join(root, 'licenses/npm-packages.txt'), await licenseTexts(bundled))
   const published = ['package.json', 'LICENSE', ...PACKAGE.files.filter((name) => name !== 'dist')]
   for (const name of await readdir(ROOT)) {

@@ -1,8 +1,5 @@
-#!/usr/bin/env -S node --
 import { basename } from 'node:path'
 import { withPlainSwitches } from './input/drain-options.js'
-// The `--` in the first line of this file makes Node.js pass all options to noderoll. Otherwise, Node.js itself would
-// use the option `--env-file`.
 import { withCommandFirst } from './input/guesses.js'
 import { spellCommands } from './output/own-name.js'
 import { createProgram } from './program.js'

@@ -6,7 +6,7 @@ let folder: Promise<string> | undefined
 
 /**
  * Returns the environment variable that makes Node.js cache compiled code. This saves a quarter of the CPU time of a
- * program's start. Node.js 20 ignores the variable.
+ * program's start.
  */
 export async function compileCache(): Promise<{ readonly NODE_COMPILE_CACHE: string }> {
   folder ??= compiledFolder()
