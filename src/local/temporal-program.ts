@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { statSync } from 'node:fs'
-import { mkdtemp, readFile, rename, rm } from 'node:fs/promises'
+import { mkdtempDisposable, readFile, rename } from 'node:fs/promises'
 import { delimiter, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { NoderollError } from '../client/noderoll-error.js'
@@ -49,7 +49,7 @@ export async function temporalProgram(
 
 /**
  * Puts Temporal's own build of the CLI into a folder. `answerMs` limits the waits for a connection and a response.
- * @public The installer of the demo imports it by its path.
+ * @public The installer of the demo uses it, too.
  */
 export async function downloadTemporal(
   folder: string,
@@ -82,20 +82,11 @@ function isProgram(path: string): boolean {
 async function install(release: string, checksum: string | undefined, folder: string, answerMs: number): Promise<void> {
   const name = `temporal_cli_${VERSION}_${PLATFORM}.tar.gz`
   const { downloadTo } = await import('../http/download.js')
-  const unfinished = await mkdtemp(join(folder, 'download-'))
-  try {
-    const archive = join(unfinished, name)
-    const status = await downloadTo(archive, `${release}/${name}`, { connectMs: answerMs, silenceMs: answerMs })
-    if (status !== 200) throw new Error(`the server returned ${status}`)
-    if (
-      createHash('sha256')
-        .update(await readFile(archive))
-        .digest('hex') !== checksum
-    )
-      throw new Error(`${name} does not match its checksum`)
-    await promisify(execFile)('tar', ['-xzof', name, 'temporal'], { cwd: unfinished })
-    await rename(join(unfinished, 'temporal'), join(folder, 'temporal'))
-  } finally {
-    await rm(unfinished, { recursive: true, force: true })
-  }
+  await using unfinished = await mkdtempDisposable(join(folder, 'download-'))
+  const archive = join(unfinished.path, name)
+  const status = await downloadTo(archive, `${release}/${name}`, { connectMs: answerMs, silenceMs: answerMs })
+  if (status !== 200) throw new Error(`the server returned ${status}`)
+  if (hash('sha256', await readFile(archive)) !== checksum) throw new Error(`${name} does not match its checksum`)
+  await promisify(execFile)('tar', ['-xzof', name, 'temporal'], { cwd: unfinished.path })
+  await rename(join(unfinished.path, 'temporal'), join(folder, 'temporal'))
 }

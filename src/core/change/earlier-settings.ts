@@ -21,9 +21,8 @@ export function grouped(machines: Iterable<readonly [MachineKey, PoolSettings]>)
   const groups = new Map<string, { readonly settings: PoolSettings; readonly machines: MachineKey[] }>()
   for (const [key, settings] of machines) {
     const text = JSON.stringify([settings.offerings, settings.rootDiskGiB, settings.affinityGroups])
-    const group = groups.get(text) ?? { settings, machines: [] }
+    const group = groups.getOrInsertComputed(text, () => ({ settings, machines: [] }))
     group.machines.push(key)
-    groups.set(text, group)
   }
   return [...groups.values()]
 }

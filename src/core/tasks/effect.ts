@@ -68,9 +68,8 @@ export function bySamePackages(hosts: readonly NamedEffect[]): SamePackages[] {
   for (const { packages, unlistedPackages, ...host } of hosts) {
     const list = { ...(packages && { packages }), ...(unlistedPackages && { unlistedPackages }) }
     const key = JSON.stringify(list)
-    const group = groups.get(key) ?? { ...list, hosts: [] }
+    const group = groups.getOrInsertComputed(key, () => ({ ...list, hosts: [] }))
     group.hosts.push(host)
-    groups.set(key, group)
   }
   return [...groups.values()].sort((a, b) => b.hosts.length - a.hosts.length)
 }

@@ -53,8 +53,10 @@ export class Instances {
   }
 
   #knownIn(scaleSet: string): KnownInstances {
-    const known = this.#known.get(scaleSet.toLowerCase()) ?? new KnownInstances(this.#client.pace.refillMs)
-    this.#known.set(scaleSet.toLowerCase(), known)
+    const known = this.#known.getOrInsertComputed(
+      scaleSet.toLowerCase(),
+      () => new KnownInstances(this.#client.pace.refillMs),
+    )
     return known
   }
 

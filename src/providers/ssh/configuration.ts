@@ -1,13 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { type ParseOptions, parse, type SchemaOptions, type ToJSOptions, YAMLParseError } from 'yaml'
 import { z } from 'zod'
+import { textOf } from '../../files/bytes.js'
 import { PortError } from '../../ports/errors.js'
 
 /** Reads a file whose path comes from the spec. `field` is the field with this path, such as `machines.inventory`. */
 export async function readText(path: string, field: string): Promise<string> {
-  const text = await readFile(path, 'utf8').catch(unreadable(path, field))
-  if (text.includes('\0')) throw new PortError('refused', `${path} is not a UTF-8 text; save it with this encoding`)
-  return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n')
+  return textOf(await readFile(path).catch(unreadable(path, field)))
 }
 
 export function unreadable(path: string, field: string): (error: NodeJS.ErrnoException) => never {

@@ -32,9 +32,8 @@ export class LoginPace {
 
   #recent({ address, port = 22 }: Address, nowMs: number): Logins {
     const key = `${address} ${port}`
-    const logins = this.#hosts.get(key) ?? { times: [], restsUntil: 0 }
+    const logins = this.#hosts.getOrInsertComputed(key, () => ({ times: [], restsUntil: 0 }))
     logins.times = logins.times.filter((time) => nowMs - time <= COUNTED_MS)
-    this.#hosts.set(key, logins)
     return logins
   }
 }

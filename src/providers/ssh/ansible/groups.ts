@@ -37,9 +37,8 @@ export class Groups {
   }
 
   add(name: string, values: Values = {}): Group {
-    const group = this.#groups.get(name) ?? { hosts: new Set(), children: new Set(), values: {} }
+    const group = this.#groups.getOrInsertComputed(name, () => ({ hosts: new Set(), children: new Set(), values: {} }))
     group.values = { ...group.values, ...values }
-    this.#groups.set(name, group)
     return group
   }
 
