@@ -6,7 +6,7 @@ import { cacheFolder, fillOnce, run } from '../cache.mjs'
 import { ROOT } from '../install.mjs'
 import { aptGet } from './apt.mjs'
 import { fromConda } from './conda-forge.mjs'
-import { findGo } from './control-plane.mjs'
+import { go } from './go.mjs'
 import { unpackPackages } from './host-packages.mjs'
 
 /** The nodes start with the version `from`. The control plane already runs `to`. */
@@ -106,8 +106,7 @@ export async function buildImage() {
   const source = join(ROOT, 'test/support/cluster/app.go')
   return await cached(`cluster-images-${(await sha256(source)).slice(0, 12)}`, async (cwd) => {
     log('building the image of the real cluster')
-    const env = { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '' }
-    await run(await findGo('1.21', log), ['build', '-trimpath', '-ldflags=-s -w', '-o', 'app', source], { cwd, env })
+    await go(['build', '-trimpath', '-ldflags=-s -w', '-o', 'app', source], { cwd })
     await run('tar', ['-cf', 'layer.tar', 'app'], { cwd })
     await packBusybox(join(cwd, 'busybox.tar'))
     await saveImages(cwd, [

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, fillOnce } from '../cache.mjs'
+import { cacheFolder, fillOnce, onPath } from '../cache.mjs'
 import { requireSha256 } from './checksum.mjs'
 import { unpackCondaFile } from './conda-archive.mjs'
 import { download } from './download.mjs'
@@ -30,6 +30,22 @@ export async function fromConda(name, version, { log = console.error, pins = PIN
     for await (const { file, bytes } of condaFiles(name, version, pins)) await unpackCondaFile(file, bytes, folder)
   }
   return join(await fillOnce(condaFolder(name, version, pins), fill, log), 'bin')
+}
+
+/**
+ * Takes a tool from conda-forge, so that each computer gets the same answers from it. Elsewhere, the PATH must have it.
+ * @param {string} name
+ * @param {string} version
+ * @param {Options & { program?: string, onPathAs?: string }} [options]
+ * @returns {Promise<string>} the path of the program
+ */
+export async function pinnedProgram(name, version, { program = name, onPathAs = program, ...options } = {}) {
+  const bin = await tryConda(name, version, options)
+  const found = bin === null ? onPath([onPathAs]) : join(bin, program)
+  if (found) return found
+  throw new Error(
+    `could not get ${program} ${version} from conda-forge for ${PLATFORM}; put it on the PATH as ${onPathAs}`,
+  )
 }
 
 /**

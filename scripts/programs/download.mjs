@@ -1,22 +1,27 @@
 // @ts-check
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+
 const SILENCE_MS = 60_000
 
 /**
+ * Downloads a file as noderoll itself does, with the same rules for proxies.
  * @param {string} url
  * @returns {Promise<Uint8Array>} after a failure, the error has only the cause
  */
 export async function download(url) {
-  // The `fetch` of Node.js ignores HTTPS_PROXY.
-  const { EnvHttpProxyAgent, fetch } = await import('undici')
-  const dispatcher = new EnvHttpProxyAgent({ headersTimeout: SILENCE_MS, bodyTimeout: SILENCE_MS })
+  // The commands load this file before they install the npm packages.
+  const { downloadTo } = await import('../../src/http/download.ts')
+  const folder = await mkdtemp(join(tmpdir(), 'noderoll-download-'))
   try {
-    const response = await fetch(url, { dispatcher })
-    if (!response.ok) throw new Error(`the server returned ${response.status}`)
-    return new Uint8Array(await response.arrayBuffer())
+    const status = await downloadTo(join(folder, 'file'), url, { connectMs: SILENCE_MS, silenceMs: SILENCE_MS })
+    if (status !== 200) throw new Error(`the server returned ${status}`)
+    return await readFile(join(folder, 'file'))
   } catch (error) {
     const { cause } = /** @type {Error} */ (error)
     throw cause instanceof Error ? cause : error
   } finally {
-    await dispatcher.destroy()
+    await rm(folder, { recursive: true })
   }
 }

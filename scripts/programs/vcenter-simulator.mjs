@@ -3,12 +3,11 @@
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { cacheFolder, fillOnce, run } from '../cache.mjs'
+import { cacheFolder, fillOnce } from '../cache.mjs'
 import { ROOT } from '../install.mjs'
-import { findGo } from './control-plane.mjs'
+import { go } from './go.mjs'
 
 const SOURCES = join(ROOT, 'simulation/vsphere')
-const GO = '1.27'
 
 /** @returns {Promise<string>} the path of the program */
 export async function ensureVCenterSimulator() {
@@ -20,8 +19,6 @@ export async function ensureVCenterSimulator() {
 
 /** @param {string} folder */
 async function build(folder) {
-  const go = await findGo(GO, console.error)
   console.error("building VMware's simulator of vCenter once, about 2 min on two cores")
-  const env = { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '' }
-  await run(go, ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', folder, '.'], { env, cwd: SOURCES })
+  await go(['build', '-buildvcs=false', '-ldflags=-s -w', '-o', folder, '.'], { cwd: SOURCES })
 }

@@ -6,7 +6,6 @@ import { addBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { allowDrain, cordonedNodes, drainSpec, withEmptyDir } from '../support/rollout/drain-shell.js'
 import { place } from '../support/rollout/placed-pods.js'
-import { deleteFutureRuns } from '../support/temporal/future-runs.js'
 import { runsFrom } from '../support/temporal/started-workflows.js'
 import { waitUntil } from '../support/wait.js'
 import { LAST_RELEASE } from './releases.js'
@@ -122,7 +121,6 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
   })
 
   it('shows a rollout that the release has ended', async () => {
-    await deleteFutureRuns(bed.client)
     await bed.startCluster({ workers: 2 })
     const old = await startWorkerOf(bed, LAST_RELEASE)
     expect(await bed.roll(ONE_BY_ONE)).toMatchObject(doneWith(2))

@@ -12,6 +12,7 @@ import { withSentences } from '../support/plan-sentences.js'
 import { runWorkload } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { stopped } from '../support/rollout/jobs.js'
+import { useTimeSkipping } from '../support/run/parts.js'
 import { Storage } from '../support/steering/storage.js'
 import { waitUntil } from '../support/wait.js'
 
@@ -46,6 +47,8 @@ type Gate = typeof LONGHORN
 function pathOf({ objects: { apiVersion, resource, namespace = 'shop' } }: Gate): string {
   return `/apis/${apiVersion}/namespaces/${namespace}/${resource}`
 }
+
+useTimeSkipping()
 
 describeRollout('gates on objects, with the permissions of the chart', { keepsWorker: true }, (bed) => {
   const products = [LONGHORN, CEPH, POSTGRES]

@@ -1,9 +1,9 @@
 // Builds the programs of the kubeadm cluster that Debian and conda-forge do not have in the versions that kubeadm names.
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { run } from '../../cache.mjs'
 import { cached } from '../cluster-programs.mjs'
-import { findGo, linkerFlags } from '../control-plane.mjs'
+import { linkerFlags } from '../control-plane.mjs'
+import { go as runGo } from '../go.mjs'
 
 const KUBERNETES = 'kubeadm kubelet kubectl kube-apiserver kube-controller-manager kube-scheduler kube-proxy'.split(' ')
 
@@ -99,9 +99,8 @@ async function build(name, version, { module, source, target = '.' }) {
 function inEmptyModule(name, version, fill) {
   return cached(`${name}-${version}`, async (cwd) => {
     console.error(`building ${name} ${version} once`)
-    const go = await findGo('1.25', console.error)
-    const options = { cwd, env: { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '-mod=mod' } }
-    await run(go, ['mod', 'init', 'program'], options)
-    await fill((...args) => run(go, args, options), cwd)
+    const options = { cwd, env: { GOFLAGS: '-mod=mod' } }
+    await runGo(['mod', 'init', 'program'], options)
+    await fill((...args) => runGo(args, options), cwd)
   })
 }

@@ -7,6 +7,7 @@ import { untilEvent } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 import { WorkerProcess } from '../../support/rollout/worker-process.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`
@@ -15,6 +16,8 @@ const LEASE = /\/leases(\/noderoll)?(\?|$)/
 const RECORD = /\/configmaps(\/noderoll)?(\?|$)/
 
 const isWrite = (request: ProxiedRequest) => request.method === 'POST' || request.method === 'PUT'
+
+useTimeSkipping()
 
 describeRollout('a rollout whose worker or workflow is interrupted', { proxy: true }, (bed) => {
   async function expectAllRolled(names: readonly string[]): Promise<void> {

@@ -2,9 +2,12 @@ import { expect, it } from 'vitest'
 import type { Progress } from '../../../src/core/model/progress.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { pausedRollout } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const LARGE = { worker: { offering: 'large' } } as const
+
+useTimeSkipping()
 
 describeRollout('a failover of a replicated Temporal namespace', {}, (bed) => {
   /** Simulates a failover: the worker restarts and sees another Temporal cluster id, but the same workflows. */

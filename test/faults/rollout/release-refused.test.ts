@@ -4,6 +4,7 @@ import { answer, type ProxiedRequest } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { pausedRollout } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 const LARGE = { worker: { offering: 'large' } } as const
@@ -12,6 +13,8 @@ const LARGE = { worker: { offering: 'large' } } as const
 function endsRollout({ method, path, body }: ProxiedRequest): boolean {
   return method === 'PUT' && path.startsWith(CONFIG_MAP) && JSON.parse(body).data.state !== 'Updating'
 }
+
+useTimeSkipping()
 
 describeRollout('a rollout that cannot store its final state', { proxy: true }, (bed) => {
   it.each<[string, (handle: WorkflowHandle) => Promise<unknown>, RegExp, string, number]>([

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
-import { findGo } from '../../../scripts/programs/control-plane.mjs'
+import { findGo } from '../../../scripts/programs/go.mjs'
 import { startCloudStack } from '../../support/cloudstack/stand-in.js'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
@@ -16,7 +16,7 @@ const CLIENTS = {
     return { program: 'python3', args: [join(HERE, 'client.py')], options: { env } }
   },
   'the official Go client': async () => {
-    const go = await findGo('1.27', log)
+    const go = findGo()
     return { program: go, args: ['run', '.'], options: { cwd: join(HERE, 'go') } }
   },
 }

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { run as runHere } from '../../../scripts/cache.mjs'
-import { findGo } from '../../../scripts/programs/control-plane.mjs'
 import { ensureDnfPackages } from '../../../scripts/programs/dnf-packages.mjs'
+import { findGo } from '../../../scripts/programs/go.mjs'
 import { DEB } from '../../../simulation/hosts/packages/deb.js'
 import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'
 import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
@@ -53,7 +53,7 @@ describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (sy
     for (const version of ['1.33.4', '1.34.3', '1.34.30']) {
       const program = join(hosts.folder, 'stand-in')
       const args = ['build', `-ldflags=-s -X main.version=${version}`, '-o', program, STAND_IN]
-      await runHere(await findGo('1.21', console.error), args, { env: { ...process.env, CGO_ENABLED: '0' } })
+      await runHere(findGo(), args, { env: { ...process.env, CGO_ENABLED: '0' } })
       const programs = { kubeadm: program, kubelet: program }
       await buildRepository(format, join(host.root, folderOf(version)), version + system.revision, programs)
     }

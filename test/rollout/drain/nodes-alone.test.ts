@@ -7,8 +7,11 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowDrain, cordonedNodes, drainSpec, nodesOf, startTwoPools } from '../../support/rollout/drain-shell.js'
 import { place } from '../../support/rollout/placed-pods.js'
 import { allowTestPod } from '../../support/rollout/test-pod-role.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { stockShell } from '../../support/temporal/stock-shell.js'
 import { waitUntil } from '../../support/wait.js'
+
+useTimeSkipping()
 
 describeRollout('a drain on a shared worker, with the roles of the chart', { judgesItself: true }, (bed) => {
   async function startBlockedCluster(): Promise<{ spec: DrainRequest; untilBlocked: () => Promise<unknown> }> {

@@ -8,10 +8,13 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
 import { release } from '../../support/rollout/releases.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const NEVER_READY = 'simulation.noderoll.io/never-ready'
 const DEPLOYMENT = '/apis/apps/v1/namespaces/default/deployments/shop'
+
+useTimeSkipping()
 
 describeRollout('drain.startFirst', {}, (bed) => {
   let old: KubeObject

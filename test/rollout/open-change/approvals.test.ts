@@ -7,6 +7,7 @@ import { offerings } from '../../support/open-change/bad-change.js'
 import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 
 const pools = { worker: { offering: 'large' } }
@@ -21,6 +22,8 @@ async function approve(handle: WorkflowHandle): Promise<void> {
   const { stage } = await untilHold(handle, 'approval')
   await handle.executeUpdate('approve', { args: [{ stage, by: 'ops' }] })
 }
+
+useTimeSkipping()
 
 describeRollout('the stages of an unfinished change', { keepsWorker: true }, (bed) => {
   it('keep each retry at the canary until a person approves', async () => {

@@ -6,9 +6,12 @@ import { stopMachine } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const pools = { worker: { offering: 'large' } }
+
+useTimeSkipping()
 
 describeRollout('a hook or a gate that has failed', {}, (bed) => {
   it('repeats a refused afterVerify before the next node', async () => {

@@ -9,11 +9,14 @@ import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 
 const worker = { maxSurge: 0, maxUnavailable: 1 }
 const IMPATIENT = { verify: { timeout: '2s', settle: 0 }, machineTimeout: '10s' }
 
 const named = (name: string) => (machine: SimulatedMachine) => machine.name === name
+
+useTimeSkipping()
 
 describeRollout('a new instance that is not verified', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

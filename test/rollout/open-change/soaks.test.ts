@@ -7,12 +7,15 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
 import { makeNotReady } from '../../support/rollout/story-world.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { waitUntil } from '../../support/wait.js'
 
 const HOUR_MS = 3_600_000
 const pools = { worker: { offering: 'large' } }
 const SPARE = 'workers000002'
+
+useTimeSkipping()
 
 describeRollout('a soak that has not passed', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -3,6 +3,7 @@ import { loseAnswer, type ProxiedRequest, pass } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { writesSince } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
@@ -12,6 +13,8 @@ const LEASE = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/nodero
 function endsRollout({ method, path, body }: ProxiedRequest): boolean {
   return method === 'PUT' && path.startsWith(CONFIG_MAP) && JSON.parse(body).data.state !== 'Updating'
 }
+
+useTimeSkipping()
 
 describeRollout('a release that is delayed or cancelled', { proxy: true }, (bed) => {
   it('CKS-07, CKS-24 does not overwrite the record of the next rollout if it arrives after that rollout has started', async () => {

@@ -6,9 +6,12 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { release, releaseAgain, storedWorkers } from '../../support/rollout/releases.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 import { writesSince } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const LARGE = { worker: { offering: 'large' } } as const
+
+useTimeSkipping()
 
 describeRollout('releaseCluster', {}, (bed) => {
   it('CKS-21 writes nothing after a successful rollout, even if it runs twice', async () => {

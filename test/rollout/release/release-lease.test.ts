@@ -5,10 +5,13 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { endOfRelease, GONE, marksLeft, release, releaseAgain, storedWorkers } from '../../support/rollout/releases.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { pausedRollout, writesSince } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 
 const LARGE = { worker: { offering: 'large' } } as const
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases'
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
+
+useTimeSkipping()
 
 describeRollout('releaseCluster in a cluster whose Lease is held', { proxy: true }, (bed) => {
   async function arrangeLease(holderIdentity: string): Promise<void> {

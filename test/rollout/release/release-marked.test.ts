@@ -6,6 +6,9 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { DISRUPT, marksLeft, release, releaseAgain } from '../../support/rollout/releases.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 import { makeNotReady } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
+
+useTimeSkipping()
 
 describeRollout('releaseCluster on nodes in different states', {}, (bed) => {
   const NAMES = [

@@ -6,11 +6,14 @@ import { addBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pod
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { beforeNth, DEPLOYMENTS } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 /** cluster-autoscaler deletes no node on which this annotation is exactly `true` (`HasNoScaleDownAnnotation`). */
 const KEEP = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'
 const SPARE = 'workers000001'
+
+useTimeSkipping()
 
 describeRollout('spares and cluster-autoscaler', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -7,10 +7,13 @@ import { answer } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { writesSince } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
 const NOWHERE = join(tmpdir(), 'nowhere', 'config')
 const LARGE = { worker: { offering: 'large' } } as const
+
+useTimeSkipping()
 
 describeRollout('a request that noderoll cannot carry out', { proxy: true }, (bed) => {
   async function start(): Promise<number> {

@@ -3,10 +3,13 @@ import { answer, type ProxiedRequest, pass } from '../../support/proxy.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 import { nodeWritesSince, pausedRollout, storedSettings, writesSince } from '../../support/rollout/story-world.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`
 const LARGE = { worker: { offering: 'large' } } as const
+
+useTimeSkipping()
 
 describeRollout('the stored state and settings of a cluster', { proxy: true, keepsWorker: true }, (bed) => {
   /** True if this request stores the offering `large` in noderoll's ConfigMap. */

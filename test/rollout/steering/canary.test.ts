@@ -12,12 +12,15 @@ import { stopped } from '../../support/rollout/jobs.js'
 import { fewestAvailable } from '../../support/rollout/placed-pods.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
 import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { startOldPool } from '../../support/strategies/strategy-bed.js'
 
 const pools = { worker: { offering: 'large' } }
 const CANARY = { nodes: 1, soak: '1s' }
 const ASKS = { pools, stages: [CANARY, { approval: true }], checkInterval: '1s' }
+
+useTimeSkipping()
 
 describeRollout('a canary', { keepsWorker: true }, (bed) => {
   const nodesOf = async (app: string) => (await serving(bed.kube.api, app)).map(({ spec }) => spec.nodeName).sort()

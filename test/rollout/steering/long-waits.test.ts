@@ -8,6 +8,7 @@ import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.js'
 import { waitUntil } from '../../support/wait.js'
@@ -17,6 +18,8 @@ const UNDO = { stages: [{ nodes: 1, soak: '1h' }], onSoakFailure: 'undo' as cons
 const timeZone = 'America/New_York'
 let temporal: TemporalServer
 let bed: RolloutBed
+
+useTimeSkipping()
 
 beforeAll(async () => {
   // If the dev server delays a new run after a very short one, it skips all skipped time once more.

@@ -8,6 +8,7 @@ import { withSentences } from '../../support/plan-sentences.js'
 import { podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { Storage } from '../../support/steering/storage.js'
 
@@ -19,6 +20,8 @@ const GATE = {
   expect: 'object.metadata.labels.storage == "healthy"',
 }
 const gates = [GATE]
+
+useTimeSkipping()
 
 describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
   const write = (isHealthy: boolean) =>

@@ -4,12 +4,15 @@ import { isCordoned, isReady, patchNode } from '../../support/rollout/batch-node
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { useTimeSkipping } from '../../support/run/parts.js'
 import { timelineOf } from '../../support/steering/holds.js'
 import { waitUntil } from '../../support/wait.js'
 
 const HOUR_MS = 3_600_000
 const worker = { offering: 'large', maxUnavailable: 3 }
 const CANARY = { pools: { worker }, stages: [{ nodes: 1, soak: '1h' }], checkInterval: '20m' }
+
+useTimeSkipping()
 
 describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
   const start = (changes: Partial<RolloutRequest>) =>

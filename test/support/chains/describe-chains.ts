@@ -3,6 +3,7 @@ import { Client } from '@temporalio/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Receiver, startReceiver } from '../endpoints/receiver.js'
 import { describeRollout, endLeftRollout } from '../rollout/describe-rollout.js'
+import { useTimeSkipping } from '../run/parts.js'
 import { Chain } from './chain.js'
 import { type ChainWay, CLOUD_WAYS, planChain, SSH_WAYS, sayPlan } from './chain-plan.js'
 
@@ -30,6 +31,7 @@ function numbersUpTo(last: number): number[] {
 }
 
 function describeNumbers(numbers: readonly number[], ways: readonly ChainWay[], command: string): void {
+  useTimeSkipping()
   describeRollout(`chains of rollouts, seed ${SEED}`, { keepsWorker: true, judgesItself: true }, async (bed) => {
     let receiver: Receiver
     beforeAll(async () => {

@@ -11,7 +11,13 @@ import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { BedJudge } from '../judge/bed-judge.js'
 import { grantNoderoll, isReadyPod } from '../kubernetes/bed.js'
 import { FaultProxy } from '../proxy.js'
-import { cleanCluster, type RealControlPlane, realControlPlane, realTemporal } from '../run/parts.js'
+import {
+  cleanCluster,
+  type RealControlPlane,
+  realControlPlane,
+  realTemporal,
+  requireTimeSkipping,
+} from '../run/parts.js'
 import { TEST_ACCESS } from './access.js'
 import { type LocalWorker, startLocalWorker } from './local-worker.js'
 import { endOf, type RolloutEnd } from './rollout-end.js'
@@ -65,8 +71,6 @@ export interface RolloutBedOptions {
 export class RolloutBed {
   kube!: RealControlPlane
   client!: Client
-  /** A client that starts workflows with time skipping, so that timers and retry pauses take no real time. */
-  skipping!: Client
   /** A client for the Temporal namespace `default`, to start rollouts outside the namespace of this test file. */
   elsewhere!: Client
   namespace!: string
@@ -92,6 +96,7 @@ export class RolloutBed {
   workloadsTimeout: string | null = '20s'
   private readonly options: RolloutBedOptions
   private connection!: Connection
+  private skippingClient!: Client
   private worker: LocalWorker | null = null
   private kubeconfig = ''
   /** The addresses of the simulated clouds of this and all earlier tests. */
@@ -111,6 +116,12 @@ export class RolloutBed {
     return bed
   }
 
+  /** A client that starts workflows with time skipping, so that timers and retry pauses take no real time. */
+  get skipping(): Client {
+    requireTimeSkipping()
+    return this.skippingClient
+  }
+
   async connect(): Promise<void> {
     const own = this.options.temporal
     const [kube, temporal] = await Promise.all([
@@ -126,7 +137,7 @@ export class RolloutBed {
     this.client = this.workflows.client(this.connection, namespace)
     this.elsewhere = this.workflows.client(this.connection, 'default')
     const skipping = timeSkippingConnection(address)
-    this.skipping = this.workflows.client(skipping, namespace)
+    this.skippingClient = this.workflows.client(skipping, namespace)
     await grantNoderoll(kube)
     if (this.options.proxy) this.proxy = await FaultProxy.start(kube.access)
     await this.reachThrough(this.proxy ?? null)
@@ -136,7 +147,7 @@ export class RolloutBed {
     await this.stopWorker()
     const objection = await this.judge?.verdict()
     await this.connection.close()
-    await this.skipping.connection.close()
+    await this.skippingClient.connection.close()
     await this.proxy?.stop()
     this.kube.close()
     if (objection) throw objection

@@ -7,6 +7,7 @@ import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
 import { type ControlPlane, startControlPlane } from '../kubernetes/control-plane.js'
 import { onlyEmbedded } from '../kubernetes/embedded-control-plane.js'
 import { type BundleAccess, makeBundle } from '../temporal/make-bundle.js'
+import { startSkippingTemporal } from '../temporal/skipping-server.js'
 import { startTemporal, type TemporalAccess, type TemporalServer } from '../temporal/temporal.js'
 import { type CompiledAccess, compile } from './compile.js'
 import type { ManagedProcess } from './processes.js'
@@ -50,7 +51,7 @@ export default async function setup(project: TestProject): Promise<(() => Promis
 type Answer = SlotAccess | TemporalAccess | BundleAccess | CompiledAccess
 
 class Parts {
-  #temporal: Promise<TemporalServer> | undefined
+  readonly #temporals = new Map<string, Promise<TemporalServer>>()
   readonly #controlPlanes = new Map<string, Promise<ControlPlane>>()
   #bundle: Promise<BundleAccess> | undefined
   #compiled: Promise<CompiledAccess> | undefined
@@ -69,8 +70,8 @@ class Parts {
       this.#bundle ??= makeBundle()
       return this.#bundle
     }
-    if (part === 'temporal') {
-      const { address, uiUrl, cli } = await this.#startedTemporal()
+    if (part === 'temporal' || part === 'skipping-temporal') {
+      const { address, uiUrl, cli } = await this.#startedTemporal(part)
       return { address, uiUrl, cli }
     }
     const controlPlane = await this.#startedControlPlane(slot)
@@ -92,7 +93,7 @@ class Parts {
 
   async stop(): Promise<void> {
     const keepLogs = process.env.NODEROLL_TEST_KEEP_LOGS === '1'
-    const stopped = [this.#temporal, ...this.#controlPlanes.values()].map(async (starting) => {
+    const stopped = [...this.#temporals.values(), ...this.#controlPlanes.values()].map(async (starting) => {
       // Ignore a failed start here, because the test file that requested the server has already received the error.
       const part = await starting?.catch(() => undefined)
       await part?.stop({ keepLogs })
@@ -103,12 +104,11 @@ class Parts {
     await Promise.all(stopped)
   }
 
-  #startedTemporal(): Promise<TemporalServer> {
-    this.#temporal ??= startTemporal({
-      namespaces: Array.from({ length: SLOTS }, (_, index) => `slot-${index + 1}`),
-      ui: true,
-    })
-    return this.#temporal
+  #startedTemporal(part: string): Promise<TemporalServer> {
+    const namespaces = Array.from({ length: SLOTS }, (_, index) => `slot-${index + 1}`)
+    return this.#temporals.getOrInsertComputed(part, () =>
+      part === 'temporal' ? startTemporal({ namespaces, ui: true }) : startSkippingTemporal(namespaces),
+    )
   }
 
   #startedControlPlane(slot: string): Promise<ControlPlane> {

@@ -1,3 +1,5 @@
+import { beforeAll } from 'vitest'
+import { ensureSkippingServer } from '../../../scripts/programs/temporal-server.mjs'
 import { freeze, thaw } from '../freeze.js'
 import { cleanCluster } from '../kubernetes/clean.js'
 import { ControlPlaneClient } from '../kubernetes/control-plane.js'
@@ -107,9 +109,30 @@ async function revokeNoderoll(controlPlane: ControlPlaneClient): Promise<void> {
   noderoll.close()
 }
 
-/** Returns the shared Temporal dev server, with a namespace that no other test file uses at the same time. */
+/** The first build of that server takes ten minutes of CPU time, beside other tests. */
+const BUILD_MS = 3_600_000
+let fileSkipsTime = false
+
+/** Call it at the top of a test file that skips time. The whole file then gets the server that can do this. */
+export function useTimeSkipping(): void {
+  beforeAll(async () => {
+    await ensureSkippingServer()
+    fileSkipsTime = true
+    return () => {
+      fileSkipsTime = false
+    }
+  }, BUILD_MS)
+}
+
+/** Temporal's dev server would ignore the request to skip time, and the test would wait for hours. */
+export function requireTimeSkipping(): void {
+  if (!fileSkipsTime) throw new Error('This test skips time; call useTimeSkipping() at the top of its file')
+}
+
+/** Returns a shared Temporal server, with a namespace that no other test file uses at the same time. */
 export async function realTemporal(): Promise<TemporalAccess & { namespace: string }> {
-  return { ...(await ask<TemporalAccess>('temporal')), namespace: `slot-${slot()}` }
+  const part = fileSkipsTime ? 'skipping-temporal' : 'temporal'
+  return { ...(await ask<TemporalAccess>(part)), namespace: `slot-${slot()}` }
 }
 
 function slot(): number {

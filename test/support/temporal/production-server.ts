@@ -7,6 +7,7 @@ import { ensurePostgresql, ensureTemporalServer } from '../../../scripts/program
 import { freePort } from '../run/ports.js'
 import type { ManagedProcess, ProcessGroup } from '../run/processes.js'
 import { waitUntil } from '../wait.js'
+import { configureServer } from './server-config.js'
 
 export interface KeyPair {
   readonly certFile: string
@@ -53,14 +54,6 @@ export async function startProductionTemporal(
   const trust = async (pairs: readonly KeyPair[]): Promise<void> =>
     writeFile(trusted, await Promise.all([own, ...pairs].map(({ caFile }) => readFile(caFile))))
   await trust(clients)
-  // The only dynamic setting: a test must not ask the internet for a newer version.
-  const dynamic = join(folder, 'dynamic.yaml')
-  await writeFile(dynamic, 'frontend.enableServerVersionCheck: [{ value: false }]\n')
-  const config = {
-    ...(await configOf(port, databasePort, own, trusted)),
-    dynamicConfigClient: { filepath: dynamic, pollInterval: '60s' },
-  }
-  await writeFile(join(folder, 'production.yaml'), JSON.stringify(config))
   const clientCertPair = { crt: await readFile(own.certFile), key: await readFile(own.keyFile) }
   const tls = { clientCertPair, serverRootCACertificate: await readFile(own.caFile), serverNameOverride: 'localhost' }
   const connection = Connection.lazy({ address, tls })
@@ -68,7 +61,11 @@ export async function startProductionTemporal(
   const server = await processes.start({
     name: 'temporal',
     program: (await ensureTemporalServer()).server,
-    args: ['--root', folder, '--config', '.', '--env', 'production', '--allow-no-auth', 'start'],
+    args: await configureServer(folder, {
+      port,
+      persistence: persistenceAt(databasePort),
+      tls: mutualTls(own, trusted),
+    }),
     ready: async () => void (await waitUntil(() => workflowService.getSystemInfo({}), { for: 'Temporal' })),
   })
   await workflowService.registerNamespace({ namespace: 'default', workflowExecutionRetentionPeriod: msToTs('3 days') })
@@ -127,7 +124,7 @@ async function startDatabase(processes: ProcessGroup, port: number): Promise<Man
   return database
 }
 
-async function configOf(port: number, databasePort: number, own: KeyPair, trusted: string): Promise<object> {
+function persistenceAt(databasePort: number): object {
   const sql = {
     pluginName: 'postgres12',
     connectAddr: `127.0.0.1:${databasePort}`,
@@ -136,25 +133,13 @@ async function configOf(port: number, databasePort: number, own: KeyPair, truste
     maxConns: 10,
   }
   const datastores = Object.fromEntries(DATABASES.map((name) => [name, { sql: { ...sql, databaseName: name } }]))
-  const services: Record<string, object> = {}
-  for (const name of ['frontend', 'history', 'matching', 'worker']) {
-    const grpcPort = name === 'frontend' ? port : await freePort()
-    services[name] = { rpc: { grpcPort, membershipPort: await freePort(), bindOnLocalHost: true } }
-  }
+  return { defaultStore: 'temporal', visibilityStore: 'visibility', numHistoryShards: 4, datastores }
+}
+
+function mutualTls(own: KeyPair, trusted: string): object {
   const mutual = {
     server: { certFile: own.certFile, keyFile: own.keyFile, requireClientAuth: true, clientCaFiles: [trusted] },
     client: { serverName: 'localhost', rootCaFiles: [own.caFile] },
   }
-  return {
-    log: { stdout: true, level: 'warn' },
-    persistence: { defaultStore: 'temporal', visibilityStore: 'visibility', numHistoryShards: 4, datastores },
-    global: { membership: { broadcastAddress: '127.0.0.1' }, tls: { internode: mutual, frontend: mutual } },
-    services,
-    clusterMetadata: {
-      failoverVersionIncrement: 10,
-      masterClusterName: 'active',
-      currentClusterName: 'active',
-      clusterInformation: { active: { enabled: true, initialFailoverVersion: 1, rpcAddress: `127.0.0.1:${port}` } },
-    },
-  }
+  return { internode: mutual, frontend: mutual }
 }

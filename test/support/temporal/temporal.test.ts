@@ -2,12 +2,14 @@ import { fileURLToPath } from 'node:url'
 import { Client, Connection } from '@temporalio/client'
 import { NativeConnection, Worker } from '@temporalio/worker'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { realTemporal } from '../run/parts.js'
+import { realTemporal, useTimeSkipping } from '../run/parts.js'
 import type { pause } from './pause.workflow.js'
 import './quiet-runtime.js'
 import { startTemporal } from './temporal.js'
 import { TemporalProxy } from './temporal-proxy.js'
 import { timeSkippingConnection } from './time-skipping.js'
+
+useTimeSkipping()
 
 describe('the Temporal test server', () => {
   let connection: Connection
