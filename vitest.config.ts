@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
 import { QUICK, SLOW } from './scripts/suites.mjs'
-import { LongestFirst } from './test/support/run/longest-first.js'
+import { LongestFirst } from './test/support/run/longest-first.ts'
 
 /** True for `npm run test:real`, which also runs the tests in test/real. */
 const isReal = process.env.NODEROLL_KUBERNETES === 'real'

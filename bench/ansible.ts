@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { pythonPackage, run } from '../scripts/cache.mjs'
-import { changedDefaults } from './changed-defaults.js'
-import type { HostCluster } from './host-cluster.js'
+import { changedDefaults } from './changed-defaults.ts'
+import type { HostCluster } from './host-cluster.ts'
 
 const ANSIBLE = '2.22.1'
 

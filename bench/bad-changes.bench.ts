@@ -2,10 +2,10 @@ import { UPGRADE } from '../scripts/programs/cluster-programs.mjs'
 import { ensureCoreDns } from '../scripts/programs/coredns.mjs'
 import { ensurePostgresImage } from '../scripts/programs/postgres-images.mjs'
 import { CANNOT_RUN, runIsolated } from '../scripts/real-cluster.mjs'
-import { readOptions } from './bad-changes/options.js'
-import { printFigures, printResult, problemsOf } from './bad-changes/report.js'
-import { type Result, runScenario } from './bad-changes/run-scenario.js'
-import { sized } from './size.js'
+import { readOptions } from './bad-changes/options.ts'
+import { printFigures, printResult, problemsOf } from './bad-changes/report.ts'
+import { type Result, runScenario } from './bad-changes/run-scenario.ts'
+import { sized } from './size.ts'
 
 const { tools, scenarios } = readOptions()
 

@@ -1,21 +1,21 @@
 import { Client, Connection } from '@temporalio/client'
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker'
-import { type SimulatedCluster, type SimulatedClusterOptions, startSimulatedCluster } from '../simulation/cluster.js'
-import type { RolloutResult } from '../src/api/results.js'
-import type { RolloutRequest } from '../src/spec/schema.js'
-import { createWorker } from '../src/worker/create-worker.js'
+import { type SimulatedCluster, type SimulatedClusterOptions, startSimulatedCluster } from '../simulation/cluster.ts'
+import type { RolloutResult } from '../src/api/results.ts'
+import type { RolloutRequest } from '../src/spec/schema.ts'
+import { createWorker } from '../src/worker/create-worker.ts'
 import {
   type ControlPlaneClient,
   MONITOR_FLAGS,
   RATE_FLAGS,
   startControlPlane,
-} from '../test/support/kubernetes/control-plane.js'
-import { embeddedControlPlane } from '../test/support/kubernetes/embedded-control-plane.js'
-import { TEST_ACCESS } from '../test/support/rollout/access.js'
-import { makeBundle } from '../test/support/temporal/make-bundle.js'
-import { startTemporal, type TemporalServer } from '../test/support/temporal/temporal.js'
-import { changedDefaults } from './changed-defaults.js'
-import { serverAt } from './server-defaults.js'
+} from '../test/support/kubernetes/control-plane.ts'
+import { embeddedControlPlane } from '../test/support/kubernetes/embedded-control-plane.ts'
+import { TEST_ACCESS } from '../test/support/rollout/access.ts'
+import { makeBundle } from '../test/support/temporal/make-bundle.ts'
+import { startTemporal, type TemporalServer } from '../test/support/temporal/temporal.ts'
+import { changedDefaults } from './changed-defaults.ts'
+import { serverAt } from './server-defaults.ts'
 
 const TASK_QUEUE = 'bench'
 

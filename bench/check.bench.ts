@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util'
-import { inParallel } from '../src/ports/in-parallel.js'
-import { judgeCluster, type Score, type Scores, startJudge } from './check/judge.js'
-import { randomCluster } from './check/random-cluster.js'
-import { figure } from './figure.js'
-import { sized } from './size.js'
+import { inParallel } from '../src/ports/in-parallel.ts'
+import { judgeCluster, type Score, type Scores, startJudge } from './check/judge.ts'
+import { randomCluster } from './check/random-cluster.ts'
+import { figure } from './figure.ts'
+import { sized } from './size.ts'
 
 // The real `kubectl drain` judges `noderoll check`. See bench/README.md.
 const { values } = parseArgs({

@@ -1,6 +1,6 @@
-import type { KubeApi, KubeObject } from '../simulation/kube-api.js'
-import { isReady, type PodObject } from '../simulation/kubelets/pod-object.js'
-import { watchLoop } from '../simulation/kubelets/watch-loop.js'
+import type { KubeApi, KubeObject } from '../simulation/kube-api.ts'
+import { isReady, type PodObject } from '../simulation/kubelets/pod-object.ts'
+import { watchLoop } from '../simulation/kubelets/watch-loop.ts'
 
 export interface Watched<T> {
   readonly result: T

@@ -2,10 +2,10 @@ import { parseArgs } from 'node:util'
 import { UPGRADE } from '../scripts/programs/cluster-programs.mjs'
 import { ensureDatabaseImage } from '../scripts/programs/database-image.mjs'
 import { CANNOT_RUN, runIsolated } from '../scripts/real-cluster.mjs'
-import { installRelease } from '../test/compatibility/releases.js'
-import { measureResize } from './databases/measure.js'
-import { resizeWithKubectl, resizeWithNoderoll } from './databases/tools.js'
-import { sized } from './size.js'
+import { installRelease } from '../test/compatibility/releases.ts'
+import { measureResize } from './databases/measure.ts'
+import { resizeWithKubectl, resizeWithNoderoll } from './databases/tools.ts'
+import { sized } from './size.ts'
 
 const flag = { type: 'boolean' } as const
 const { values } = parseArgs({

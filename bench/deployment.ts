@@ -1,5 +1,5 @@
-import type { KubeApi } from '../simulation/kube-api.js'
-import { waitUntil } from '../test/support/wait.js'
+import type { KubeApi } from '../simulation/kube-api.ts'
+import { waitUntil } from '../test/support/wait.ts'
 
 export const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments'
 

@@ -1,4 +1,4 @@
-import { inOwnNetwork } from './disruption/own-network.js'
-import { installPrograms, measureDisruption } from './disruption.js'
+import { inOwnNetwork } from './disruption/own-network.ts'
+import { installPrograms, measureDisruption } from './disruption.ts'
 
 await inOwnNetwork(installPrograms, measureDisruption)

@@ -1,13 +1,13 @@
-import type { SimulatedCluster } from '../simulation/cluster.js'
-import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
-import type { KubeObject } from '../simulation/kube-api.js'
-import { watchLoop } from '../simulation/kubelets/watch-loop.js'
-import type { RolloutRequest } from '../src/spec/schema.js'
-import { startHosts } from '../test/support/ssh/start-hosts.js'
-import { waitUntil } from '../test/support/wait.js'
-import { BenchBed } from './bed.js'
-import { DEPLOYMENTS, deploy } from './deployment.js'
-import { printStepTimes } from './step-times.js'
+import type { SimulatedCluster } from '../simulation/cluster.ts'
+import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.ts'
+import type { KubeObject } from '../simulation/kube-api.ts'
+import { watchLoop } from '../simulation/kubelets/watch-loop.ts'
+import type { RolloutRequest } from '../src/spec/schema.ts'
+import { startHosts } from '../test/support/ssh/start-hosts.ts'
+import { waitUntil } from '../test/support/wait.ts'
+import { BenchBed } from './bed.ts'
+import { DEPLOYMENTS, deploy } from './deployment.ts'
+import { printStepTimes } from './step-times.ts'
 
 const PODS_PER_WORKER = 2
 const GRACE_SECONDS = 1

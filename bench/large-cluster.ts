@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { SimulatedCloud } from '../simulation/cloud/cloud.js'
-import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.js'
-import type { KubeObject } from '../simulation/kube-api.js'
-import type { ControlPlane } from '../test/support/kubernetes/control-plane.js'
-import { waitUntil } from '../test/support/wait.js'
-import { conditions, realNode, sizeOf } from './large-objects.js'
+import { SimulatedCloud } from '../simulation/cloud/cloud.ts'
+import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.ts'
+import type { KubeObject } from '../simulation/kube-api.ts'
+import type { ControlPlane } from '../test/support/kubernetes/control-plane.ts'
+import { waitUntil } from '../test/support/wait.ts'
+import { conditions, realNode, sizeOf } from './large-objects.ts'
 import {
   budget,
   daemonSet,
@@ -14,8 +14,8 @@ import {
   readyWorkload,
   service,
   WHOLE_BUDGET,
-} from './large-workloads.js'
-import { type NewObject, storeInEtcd } from './store-in-etcd.js'
+} from './large-workloads.ts'
+import { type NewObject, storeInEtcd } from './store-in-etcd.ts'
 
 const NODES = '/api/v1/nodes'
 const [CORE, APPS, POLICY] = ['/api/v1', '/apis/apps/v1', '/apis/policy/v1']

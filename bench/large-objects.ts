@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.js'
-import type { NewObject } from './store-in-etcd.js'
+import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.ts'
+import type { NewObject } from './store-in-etcd.ts'
 
 const NODE_INFO = {
   machineID: '',

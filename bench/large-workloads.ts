@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { NewObject } from './store-in-etcd.js'
+import type { NewObject } from './store-in-etcd.ts'
 
 export const REPLICAS = 10
 const MAY_LOSE = 2

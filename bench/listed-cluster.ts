@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
-import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.js'
-import { NO_TEST_PODS } from '../src/providers/kubernetes/test-pod/manifest.js'
-import type { ControlPlane } from '../test/support/kubernetes/control-plane.js'
-import { json, type StandIn, standIn } from '../test/support/kubernetes/stand-in.js'
-import { realNode } from './large-objects.js'
-import { budget, daemonSet, REPLICAS, readyPod, readyWorkload, service } from './large-workloads.js'
-import type { NewObject } from './store-in-etcd.js'
+import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.ts'
+import { NO_TEST_PODS } from '../src/providers/kubernetes/test-pod/manifest.ts'
+import type { ControlPlane } from '../test/support/kubernetes/control-plane.ts'
+import { json, type StandIn, standIn } from '../test/support/kubernetes/stand-in.ts'
+import { realNode } from './large-objects.ts'
+import { budget, daemonSet, REPLICAS, readyPod, readyWorkload, service } from './large-workloads.ts'
+import type { NewObject } from './store-in-etcd.ts'
 
 const DAEMON_SETS = ['network', 'logs', 'metrics']
 const APP_PODS_PER_NODE = 27

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CommandWorker, type Installation, startCommandWorker } from '../test/support/rollout/command-worker.js'
-import { compile } from '../test/support/run/compile.js'
-import { makeBundle } from '../test/support/temporal/make-bundle.js'
+import { type CommandWorker, type Installation, startCommandWorker } from '../test/support/rollout/command-worker.ts'
+import { compile } from '../test/support/run/compile.ts'
+import { makeBundle } from '../test/support/temporal/make-bundle.ts'
 
 /** Linux counts CPU time in ticks. This is the number of ticks per second. */
 const CLOCK_TICKS = 100

@@ -1,14 +1,14 @@
 // The monthly round of a cluster with many workloads, with the spec that `noderoll init` writes.
 
-import { clusterOf } from './month/cluster.js'
-import { compareTools } from './month/compare.js'
-import { type Options, readOptions, USAGE } from './month/options.js'
+import { clusterOf } from './month/cluster.ts'
+import { compareTools } from './month/compare.ts'
+import { type Options, readOptions, USAGE } from './month/options.ts'
 
 const options = validOptions()
 if (options === null) process.exitCode = 2
 else
   for (const cluster of options.nodeCounts.map(clusterOf)) {
-    if (options.isReal) await (await import('./month/real-run.js')).rollInRealTime(cluster)
+    if (options.isReal) await (await import('./month/real-run.ts')).rollInRealTime(cluster)
     else await compareTools(cluster, options)
   }
 

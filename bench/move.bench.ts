@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util'
-import { inOwnNetwork } from './disruption/own-network.js'
-import { buildCommand } from './drain/command.js'
-import { measureMove } from './move/measure.js'
-import { SCENARIOS } from './move/scenarios.js'
-import { sized } from './size.js'
+import { inOwnNetwork } from './disruption/own-network.ts'
+import { buildCommand } from './drain/command.ts'
+import { measureMove } from './move/measure.ts'
+import { SCENARIOS } from './move/scenarios.ts'
+import { sized } from './size.ts'
 
 // Moves workloads to a new pool of real nodes, with kubectl and with `noderoll drain --to`. See bench/README.md.
 const { positionals } = parseArgs({ options: { tiny: { type: 'boolean' } }, allowPositionals: true })

@@ -1,8 +1,8 @@
-import { startRepository } from '../test/support/ssh/start-repository.js'
-import { kubectl, play, whileDrained } from './ansible.js'
-import { figure } from './figure.js'
-import { HostCluster } from './host-cluster.js'
-import { nodeCount, sized, waitsOfSize } from './size.js'
+import { startRepository } from '../test/support/ssh/start-repository.ts'
+import { kubectl, play, whileDrained } from './ansible.ts'
+import { figure } from './figure.ts'
+import { HostCluster } from './host-cluster.ts'
+import { nodeCount, sized, waitsOfSize } from './size.ts'
 
 // Installs updates with apt and reboots, one worker at a time. Compares the recipe `patch` with `ansible-playbook`.
 const WORKERS = nodeCount({ full: 4, tiny: 2 })

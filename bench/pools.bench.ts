@@ -1,9 +1,9 @@
 // Reboots a cluster with three sizes and one with a single size, in virtual time, with the spec that init writes.
 
-import { VirtualThread } from '../test/stories/virtual-thread.js'
-import type { After, Year } from '../test/stories/year/step.js'
-import { figure } from './figure.js'
-import { sized } from './size.js'
+import { VirtualThread } from '../test/stories/virtual-thread.ts'
+import type { After, Year } from '../test/stories/year/step.ts'
+import { figure } from './figure.ts'
+import { sized } from './size.ts'
 
 const MIXED = Object.entries(
   sized({ full: { small: 16, medium: 8, large: 6 }, tiny: { small: 2, medium: 1, large: 1 } }),

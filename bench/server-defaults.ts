@@ -1,5 +1,5 @@
-import type { TemporalOptions } from '../test/support/temporal/temporal.js'
-import { changedDefaults } from './changed-defaults.js'
+import type { TemporalOptions } from '../test/support/temporal/temporal.ts'
+import { changedDefaults } from './changed-defaults.ts'
 
 const TIMER_SHIFT = 'history.timerProcessorMaxTimeShift'
 

@@ -1,5 +1,5 @@
-import type { RolloutRequest } from '../src/spec/schema.js'
-import { changedDefaults } from './changed-defaults.js'
+import type { RolloutRequest } from '../src/spec/schema.ts'
+import { changedDefaults } from './changed-defaults.ts'
 
 /** With `--tiny`, a benchmark only shows that it still works. Its figures then mean nothing. */
 export function sized<T>({ full, tiny }: { readonly full: T; readonly tiny: T }): T {

@@ -1,13 +1,13 @@
 // Resizes small clusters in virtual time, and compares each rollout with the least time that its workloads allow.
 
-import { diceOf } from '../test/stories/dice.js'
-import { DNS } from '../test/stories/draw-test-pod.js'
-import { Player } from '../test/stories/player.js'
-import type { App, End, Network, Story } from '../test/stories/story.js'
-import { tell } from '../test/stories/tell.js'
-import { CREATING_SECONDS } from '../test/stories/world/kubelets.js'
-import { figure } from './figure.js'
-import { sized } from './size.js'
+import { diceOf } from '../test/stories/dice.ts'
+import { DNS } from '../test/stories/draw-test-pod.ts'
+import { Player } from '../test/stories/player.ts'
+import type { App, End, Network, Story } from '../test/stories/story.ts'
+import { tell } from '../test/stories/tell.ts'
+import { CREATING_SECONDS } from '../test/stories/world/kubelets.ts'
+import { figure } from './figure.ts'
+import { sized } from './size.ts'
 
 const MIXES = sized({ full: 5, tiny: 1 })
 const MACHINE_SECONDS = 90

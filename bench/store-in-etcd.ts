@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { ControlPlane } from '../test/support/kubernetes/control-plane.js'
+import type { ControlPlane } from '../test/support/kubernetes/control-plane.ts'
 
 /** By default, etcd accepts 128 operations and 1.5 MiB in one transaction. */
 const OBJECTS_PER_REQUEST = 50

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
-import type { KubeApi } from '../simulation/kube-api.js'
-import { POD_TIMES } from '../simulation/kubelets/pod-object.js'
-import { DEPLOYMENTS } from './deployment.js'
+import type { KubeApi } from '../simulation/kube-api.ts'
+import { POD_TIMES } from '../simulation/kubelets/pod-object.ts'
+import { DEPLOYMENTS } from './deployment.ts'
 
 export interface App {
   readonly name: string

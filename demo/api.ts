@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { KubeApiAccess } from '../simulation/kube-api.js'
-import { startEmbeddedKubernetes } from '../simulation/kubernetes/embedded-kubernetes.js'
-import { startControlPlane } from '../test/support/kubernetes/control-plane.js'
+import type { KubeApiAccess } from '../simulation/kube-api.ts'
+import { startEmbeddedKubernetes } from '../simulation/kubernetes/embedded-kubernetes.ts'
+import { startControlPlane } from '../test/support/kubernetes/control-plane.ts'
 
 /** A running Kubernetes API without nodes. */
 export interface DemoApi {

@@ -1,6 +1,6 @@
-import { KubeApi, type KubeApiAccess, type KubeObject } from '../simulation/kube-api.js'
-import { type WatchHandlers, watchLoop } from '../simulation/kubelets/watch-loop.js'
-import { waitUntil } from '../test/support/wait.js'
+import { KubeApi, type KubeApiAccess, type KubeObject } from '../simulation/kube-api.ts'
+import { type WatchHandlers, watchLoop } from '../simulation/kubelets/watch-loop.ts'
+import { waitUntil } from '../test/support/wait.ts'
 
 export const PODS = '/api/v1/namespaces/shop/pods'
 const ALL_PODS = '/api/v1/pods'

@@ -1,9 +1,9 @@
-import type { SimulatedCluster } from '../simulation/cluster.js'
-import type { KubeApi } from '../simulation/kube-api.js'
-import type { RolloutRequest } from '../src/spec/schema.js'
-import { waitUntil } from '../test/support/wait.js'
-import { isReady, PODS } from './applications.js'
-import { POOLS } from './pools.js'
+import type { SimulatedCluster } from '../simulation/cluster.ts'
+import type { KubeApi } from '../simulation/kube-api.ts'
+import type { RolloutRequest } from '../src/spec/schema.ts'
+import { waitUntil } from '../test/support/wait.ts'
+import { isReady, PODS } from './applications.ts'
+import { POOLS } from './pools.ts'
 
 const APP = 'payments'
 /** It moves in the second drain, when only the first node is changed. */

@@ -1,6 +1,6 @@
-import type { SimulatedCluster } from '../simulation/cluster.js'
-import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.js'
-import type { RolloutRequest } from '../src/spec/schema.js'
+import type { SimulatedCluster } from '../simulation/cluster.ts'
+import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.ts'
+import type { RolloutRequest } from '../src/spec/schema.ts'
 
 const CANARY = 'w-1'
 const HEALTHY_SECONDS = 4

@@ -1,5 +1,5 @@
-import type { SimulatedCluster } from '../simulation/cluster.js'
-import { BLOCKED_OVERLAY } from '../simulation/kubelets/test-pod.js'
+import type { SimulatedCluster } from '../simulation/cluster.ts'
+import { BLOCKED_OVERLAY } from '../simulation/kubelets/test-pod.ts'
 
 /** From its next start on, each resized machine has a firewall that blocks the overlay network. */
 export function cutOffAfterResize({ cloud, kubelets, machines }: SimulatedCluster): void {

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.js'
-import { EXIT } from '../src/cli/output/exit-codes.js'
-import { PODS } from './applications.js'
-import type { DemoArguments, DemoJob } from './arguments.js'
-import type { Stage } from './stage.js'
-import { FROM_SOURCE, prepareTerminal } from './terminal.js'
+import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.ts'
+import { EXIT } from '../src/cli/output/exit-codes.ts'
+import { PODS } from './applications.ts'
+import type { DemoArguments, DemoJob } from './arguments.ts'
+import type { Stage } from './stage.ts'
+import { FROM_SOURCE, prepareTerminal } from './terminal.ts'
 
 /** The arguments of noderoll for a job that goes well. The demo has shorter waits than the defaults. */
 export const JOB_WORDS: Record<DemoJob, readonly string[]> = {

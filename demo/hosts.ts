@@ -1,9 +1,9 @@
-import { startSimulatedCluster } from '../simulation/cluster.js'
-import { ExampleRelease, type ExampleServices } from '../simulation/hosts/example-release.js'
-import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
-import { startHosts } from '../test/support/ssh/start-hosts.js'
-import type { Cleanup } from './cleanup.js'
-import type { DemoMachines, DemoMachinesOptions } from './machines.js'
+import { startSimulatedCluster } from '../simulation/cluster.ts'
+import { ExampleRelease, type ExampleServices } from '../simulation/hosts/example-release.ts'
+import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.ts'
+import { startHosts } from '../test/support/ssh/start-hosts.ts'
+import type { Cleanup } from './cleanup.ts'
+import type { DemoMachines, DemoMachinesOptions } from './machines.ts'
 
 const SERVICES = {
   etcd: ['etcd'],

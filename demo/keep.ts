@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
-import { DEFAULT_SPEC } from '../src/cli/output/known-spec.js'
-import type { DemoArguments } from './arguments.js'
-import { JOB_WORDS } from './drain.js'
-import { FROM_SOURCE, prepareTerminal, type TerminalOptions } from './terminal.js'
+import { DEFAULT_SPEC } from '../src/cli/output/known-spec.ts'
+import type { DemoArguments } from './arguments.ts'
+import { JOB_WORDS } from './drain.ts'
+import { FROM_SOURCE, prepareTerminal, type TerminalOptions } from './terminal.ts'
 
 const SMALL_API = `
 Its small API server needs kubectl apply --validate=false, and has no scale.`

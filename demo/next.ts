@@ -1,4 +1,4 @@
-import type { DemoArguments } from './arguments.js'
+import type { DemoArguments } from './arguments.ts'
 
 /** Names other demos. Commands of noderoll would not work, because the cluster ends with this demo. */
 export function sayNext({ fail, job, provider, workloads }: DemoArguments): string {

@@ -1,12 +1,12 @@
 import type { Client } from '@temporalio/client'
-import { SimulatedScheduledEvents } from '../simulation/arm/scheduled-events.js'
-import { KubeApi, type KubeObject } from '../simulation/kube-api.js'
-import type { NoticeResult } from '../src/api/notices.js'
-import { EXIT } from '../src/cli/output/exit-codes.js'
-import { workflowPage } from '../src/client/web-ui.js'
-import { Agents } from '../test/support/notices/agents.js'
-import { waitUntil } from '../test/support/wait.js'
-import type { Stage } from './stage.js'
+import { SimulatedScheduledEvents } from '../simulation/arm/scheduled-events.ts'
+import { KubeApi, type KubeObject } from '../simulation/kube-api.ts'
+import type { NoticeResult } from '../src/api/notices.ts'
+import { EXIT } from '../src/cli/output/exit-codes.ts'
+import { workflowPage } from '../src/client/web-ui.ts'
+import { Agents } from '../test/support/notices/agents.ts'
+import { waitUntil } from '../test/support/wait.ts'
+import type { Stage } from './stage.ts'
 
 /** Deletes an instance as an autoscaler would, and shows that noderoll drains its node first. Returns the exit code. */
 export async function showNotice({ worlds, client, temporal, cleanup, say }: Stage): Promise<number> {

@@ -1,10 +1,10 @@
-import { startSimulatedCluster } from '../simulation/cluster.js'
-import type { ExamplePackage } from '../simulation/hosts/packages/package-format.js'
-import { startHosts } from '../test/support/ssh/start-hosts.js'
-import { startRepository } from '../test/support/ssh/start-repository.js'
-import type { Cleanup } from './cleanup.js'
-import { inventoryOf } from './hosts.js'
-import type { DemoMachines, DemoMachinesOptions } from './machines.js'
+import { startSimulatedCluster } from '../simulation/cluster.ts'
+import type { ExamplePackage } from '../simulation/hosts/packages/package-format.ts'
+import { startHosts } from '../test/support/ssh/start-hosts.ts'
+import { startRepository } from '../test/support/ssh/start-repository.ts'
+import type { Cleanup } from './cleanup.ts'
+import { inventoryOf } from './hosts.ts'
+import type { DemoMachines, DemoMachinesOptions } from './machines.ts'
 
 const INSTALLED: readonly ExamplePackage[] = [
   { name: 'linux-image-generic', version: '6.1.1' },

@@ -1,4 +1,4 @@
-import type { KubeApi } from '../simulation/kube-api.js'
+import type { KubeApi } from '../simulation/kube-api.ts'
 
 export const POOLS = { old: ['w-1', 'w-2', 'w-3'], new: ['w-4', 'w-5', 'w-6'] }
 

@@ -2,8 +2,8 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse, stringify } from 'yaml'
-import { HARMLESS, type Variables, variablesOf } from './variables.js'
-import type { DemoWorld } from './world.js'
+import { HARMLESS, type Variables, variablesOf } from './variables.ts'
+import type { DemoWorld } from './world.ts'
 
 export const FROM_SOURCE = [
   ...['--import', import.meta.resolve('tsx')],

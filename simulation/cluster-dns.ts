@@ -1,4 +1,4 @@
-import type { KubeApi } from './kube-api.js'
+import type { KubeApi } from './kube-api.ts'
 
 /** All distributions give their DNS pods and their Service this label. */
 export const DNS_LABELS = { 'k8s-app': 'kube-dns' }

@@ -1,8 +1,8 @@
-import { SimulatedCloud, type SimulatedCloudOptions } from './cloud/cloud.js'
-import type { SimulatedMachine } from './cloud/cloud-state.js'
-import type { NewMachine } from './cloud/new-machine.js'
-import type { KubeApiAccess } from './kube-api.js'
-import { SimulatedKubelets, type SimulatedKubeletsOptions } from './kubelets/kubelets.js'
+import { SimulatedCloud, type SimulatedCloudOptions } from './cloud/cloud.ts'
+import type { SimulatedMachine } from './cloud/cloud-state.ts'
+import type { NewMachine } from './cloud/new-machine.ts'
+import type { KubeApiAccess } from './kube-api.ts'
+import { SimulatedKubelets, type SimulatedKubeletsOptions } from './kubelets/kubelets.ts'
 
 export interface SimulatedClusterOptions extends SimulatedCloudOptions {
   readonly kubernetes: KubeApiAccess

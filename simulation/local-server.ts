@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import type { Certificate } from './kubernetes/certificate.js'
+import type { Certificate } from './kubernetes/certificate.ts'
 
 export type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>
 

@@ -1,4 +1,4 @@
-import { hasStatus, KubeApi, type KubeApiAccess } from './kube-api.js'
+import { hasStatus, KubeApi, type KubeApiAccess } from './kube-api.ts'
 
 export interface WorkloadsOptions {
   readonly kubernetes: KubeApiAccess

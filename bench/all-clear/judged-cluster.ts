@@ -1,11 +1,11 @@
 // Two pools on a real control plane. Only its scheduler says whether a pod has a node.
 
-import type { SimulatedCluster } from '../../simulation/cluster.js'
-import type { KubeApi, KubeObject } from '../../simulation/kube-api.js'
-import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.js'
-import { waitUntil } from '../../test/support/wait.js'
-import { CLAIMS, NODES, PODS } from '../check/objects.js'
-import { GPU, type Pool, type Workload, ZONE } from './random-pools.js'
+import type { SimulatedCluster } from '../../simulation/cluster.ts'
+import type { KubeApi, KubeObject } from '../../simulation/kube-api.ts'
+import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.ts'
+import { waitUntil } from '../../test/support/wait.ts'
+import { CLAIMS, NODES, PODS } from '../check/objects.ts'
+import { GPU, type Pool, type Workload, ZONE } from './random-pools.ts'
 
 const BATCH = '/apis/batch/v1/namespaces/default'
 /** The scheduler tries a Pending pod again after a back-off. */

@@ -1,6 +1,6 @@
 // Draws two pools, and workloads whose rules may or may not suit the new one.
 
-import { diceOf } from '../../test/stories/dice.js'
+import { diceOf } from '../../test/stories/dice.ts'
 
 const HOST = 'kubernetes.io/hostname'
 export const [ZONE, GPU] = ['topology.kubernetes.io/zone', 'example.com/gpu']

@@ -1,8 +1,8 @@
-import { addDns } from '../../test/support/cluster/cluster-dns.js'
-import { addOverlay, blockOverlay } from '../../test/support/cluster/overlay.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { AGENT, PORT, type Workload } from '../../test/support/cluster/workloads.js'
-import { DATABASE, loseKeyInBoot, prepareDatabase, writeRows } from './broken-database.js'
+import { addDns } from '../../test/support/cluster/cluster-dns.ts'
+import { addOverlay, blockOverlay } from '../../test/support/cluster/overlay.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { AGENT, PORT, type Workload } from '../../test/support/cluster/workloads.ts'
+import { DATABASE, loseKeyInBoot, prepareDatabase, writeRows } from './broken-database.ts'
 import {
   addFirewall,
   dropForwardedPackets,
@@ -10,8 +10,8 @@ import {
   misplaceCniPlugins,
   muteHostService,
   startHostService,
-} from './host-faults.js'
-import { type BadChange, DEFAULT_LIMIT_SECONDS, LIMIT_SECONDS, NODES, WEB } from './scenario.js'
+} from './host-faults.ts'
+import { type BadChange, DEFAULT_LIMIT_SECONDS, LIMIT_SECONDS, NODES, WEB } from './scenario.ts'
 
 /** noderoll observes a Ready pod for a twentieth of the limit. The kubelet must report the crash within that time. */
 const CRASH_LIMIT_SECONDS = 100

@@ -1,13 +1,13 @@
 // A single PostgreSQL with a volume needs a file of its host, which the reboot removes.
 
 import { ensurePostgresImage, POSTGRES_IMAGE } from '../../scripts/programs/postgres-images.mjs'
-import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
-import { isReady } from '../../test/support/cluster/cluster.js'
-import { addSharedVolume, SHARED_FOLDER, VOLUME_SIZE } from '../../test/support/cluster/database-bed.js'
-import { installClient, startWriting } from '../../test/support/cluster/database-client.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
-import type { Rescue } from './scenario.js'
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
+import { isReady } from '../../test/support/cluster/cluster.ts'
+import { addSharedVolume, SHARED_FOLDER, VOLUME_SIZE } from '../../test/support/cluster/database-bed.ts'
+import { installClient, startWriting } from '../../test/support/cluster/database-client.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
+import type { Rescue } from './scenario.ts'
 
 const NAME = 'orders'
 const PORT = 5432

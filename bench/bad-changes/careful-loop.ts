@@ -1,8 +1,8 @@
-import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
-import { isReady, PATIENTLY, type RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
-import { waitUntil } from '../../test/support/wait.js'
-import { type End, nodeLimitSeconds, type Tool } from './tool.js'
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
+import { isReady, PATIENTLY, type RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
+import { waitUntil } from '../../test/support/wait.ts'
+import { type End, nodeLimitSeconds, type Tool } from './tool.ts'
 
 export const CAREFUL_LOOP: Tool = {
   name: 'careful loop',

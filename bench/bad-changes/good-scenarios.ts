@@ -1,8 +1,8 @@
-import { isReady, PATIENTLY, type RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { AGENT, type Workload } from '../../test/support/cluster/workloads.js'
-import { waitUntil } from '../../test/support/wait.js'
-import { restartsOf } from './harm.js'
-import { changedNodes, type GoodChange, LIMIT_SECONDS, WEB } from './scenario.js'
+import { isReady, PATIENTLY, type RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { AGENT, type Workload } from '../../test/support/cluster/workloads.ts'
+import { waitUntil } from '../../test/support/wait.ts'
+import { restartsOf } from './harm.ts'
+import { changedNodes, type GoodChange, LIMIT_SECONDS, WEB } from './scenario.ts'
 
 const NEVER_READY: Workload = { name: 'never-ready', replicas: 1, startSeconds: 86_400 }
 const OLD_LOOP: Workload = { name: 'old-loop', replicas: 1, startSeconds: 0, withoutHostService: 'crashes' }

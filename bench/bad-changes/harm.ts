@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KubeObject } from '../../simulation/kube-api.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { underTrafficTo } from '../../test/support/cluster/traffic.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
+import type { KubeObject } from '../../simulation/kube-api.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { underTrafficTo } from '../../test/support/cluster/traffic.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
 
 const TRAFFIC_SECONDS = 10
 /** A busy machine can lose single requests. One bad pod of four loses a quarter. */

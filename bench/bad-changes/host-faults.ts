@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
-import { BIN, CONTAINERD_CONFIG, daemon, runAtBoot } from '../../test/support/cluster/host-setup.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
+import { BIN, CONTAINERD_CONFIG, daemon, runAtBoot } from '../../test/support/cluster/host-setup.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
 
 const UNITS = '/etc/systemd/system'
 

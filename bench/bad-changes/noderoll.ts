@@ -1,7 +1,7 @@
-import { allowStartFirst, Installation } from '../../test/support/cluster/installation.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { SERVER_DEFAULTS } from '../server-defaults.js'
-import { type End, nodeLimitSeconds, type Tool } from './tool.js'
+import { allowStartFirst, Installation } from '../../test/support/cluster/installation.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { SERVER_DEFAULTS } from '../server-defaults.ts'
+import { type End, nodeLimitSeconds, type Tool } from './tool.ts'
 
 const FAILED = 1
 const REFUSED = 3

@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util'
-import { sized } from '../size.js'
-import { BAD_CHANGES } from './bad-scenarios.js'
-import { CAREFUL_LOOP } from './careful-loop.js'
-import { GOOD_CHANGES } from './good-scenarios.js'
-import { NODEROLL } from './noderoll.js'
-import type { Scenario } from './scenario.js'
-import type { Tool } from './tool.js'
+import { sized } from '../size.ts'
+import { BAD_CHANGES } from './bad-scenarios.ts'
+import { CAREFUL_LOOP } from './careful-loop.ts'
+import { GOOD_CHANGES } from './good-scenarios.ts'
+import { NODEROLL } from './noderoll.ts'
+import type { Scenario } from './scenario.ts'
+import type { Tool } from './tool.ts'
 
 const SCENARIOS: readonly Scenario[] = [...BAD_CHANGES, ...GOOD_CHANGES]
 const TINY_LIMIT_SECONDS = 30

@@ -1,7 +1,7 @@
-import { figure } from '../figure.js'
-import type { Result } from './run-scenario.js'
-import { NODES } from './scenario.js'
-import type { Tool } from './tool.js'
+import { figure } from '../figure.ts'
+import type { Result } from './run-scenario.ts'
+import { NODES } from './scenario.ts'
+import type { Tool } from './tool.ts'
 
 /** A crashed pod stays in its Service for a moment, so some requests in a row can fail. */
 const OUTAGE_SECONDS = 5

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { podsOnRebootedNodes } from '../../test/support/cluster/exposed-pods.js'
-import { PATIENTLY, RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { untilServiceAnswers } from '../../test/support/cluster/traffic.js'
-import { DATABASE } from './broken-database.js'
-import { type Answers, answersDuring, findHarm, findHarmToTrialPod } from './harm.js'
-import { type BadChange, type ClusterEvent, changedNodes, NODES, type Rescue, type Scenario } from './scenario.js'
-import type { End, Tool } from './tool.js'
+import { podsOnRebootedNodes } from '../../test/support/cluster/exposed-pods.ts'
+import { PATIENTLY, RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { untilServiceAnswers } from '../../test/support/cluster/traffic.ts'
+import { DATABASE } from './broken-database.ts'
+import { type Answers, answersDuring, findHarm, findHarmToTrialPod } from './harm.ts'
+import { type BadChange, type ClusterEvent, changedNodes, NODES, type Rescue, type Scenario } from './scenario.ts'
+import type { End, Tool } from './tool.ts'
 
 export interface Result {
   readonly scenario: Scenario

@@ -1,7 +1,7 @@
-import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
-import type { Seen } from '../../test/support/cluster/database-client.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
+import type { Seen } from '../../test/support/cluster/database-client.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
 
 export const NODES: readonly string[] = ['w-1', 'w-2', 'w-3', 'w-4']
 export const WEB: Workload = { name: 'web', replicas: 4, startSeconds: 2, minAvailable: 3 }

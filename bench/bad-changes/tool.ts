@@ -1,5 +1,5 @@
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
 
 /** What a tool claims. */
 export interface End {

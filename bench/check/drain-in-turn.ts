@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { promisify } from 'node:util'
-import type { KubeObject } from '../../simulation/kube-api.js'
-import type { ControlPlane } from '../../test/support/kubernetes/control-plane.js'
-import { waitUntil } from '../../test/support/wait.js'
-import { PODS } from './objects.js'
-import type { RandomNode } from './random-cluster.js'
-import { appOf, isOfDaemonSet, type SteppedCluster } from './stepped-cluster.js'
+import type { KubeObject } from '../../simulation/kube-api.ts'
+import type { ControlPlane } from '../../test/support/kubernetes/control-plane.ts'
+import { waitUntil } from '../../test/support/wait.ts'
+import { PODS } from './objects.ts'
+import type { RandomNode } from './random-cluster.ts'
+import { appOf, isOfDaemonSet, type SteppedCluster } from './stepped-cluster.ts'
 
 /** What has happened. An app or a dead node is a blocker. */
 export type Happened = Readonly<

@@ -1,9 +1,9 @@
-import { checkCluster } from '../../src/client/check-cluster.js'
-import type { CheckFinding } from '../../src/core/check/report.js'
-import { type ControlPlane, startControlPlane } from '../../test/support/kubernetes/control-plane.js'
-import { drainInTurn, type Happened } from './drain-in-turn.js'
-import type { RandomCluster } from './random-cluster.js'
-import { SteppedCluster } from './stepped-cluster.js'
+import { checkCluster } from '../../src/client/check-cluster.ts'
+import type { CheckFinding } from '../../src/core/check/report.ts'
+import { type ControlPlane, startControlPlane } from '../../test/support/kubernetes/control-plane.ts'
+import { drainInTurn, type Happened } from './drain-in-turn.ts'
+import type { RandomCluster } from './random-cluster.ts'
+import { SteppedCluster } from './stepped-cluster.ts'
 
 /** Each list has names of apps or nodes. */
 export interface Score {

@@ -1,5 +1,5 @@
-import type { KubeApi } from '../../simulation/kube-api.js'
-import { NODE_MILLI_CPU, type RandomApp, type RandomNode } from './random-cluster.js'
+import type { KubeApi } from '../../simulation/kube-api.ts'
+import { NODE_MILLI_CPU, type RandomApp, type RandomNode } from './random-cluster.ts'
 
 export const NODES = '/api/v1/nodes'
 export const PODS = '/api/v1/namespaces/default/pods'

@@ -1,4 +1,4 @@
-import { Dice } from '../../test/compatibility/plans/dice.js'
+import { Dice } from '../../test/compatibility/plans/dice.ts'
 
 export interface RandomNode {
   readonly name: string

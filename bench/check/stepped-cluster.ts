@@ -1,5 +1,5 @@
-import type { KubeApi, KubeObject } from '../../simulation/kube-api.js'
-import { waitUntil } from '../../test/support/wait.js'
+import type { KubeApi, KubeObject } from '../../simulation/kube-api.ts'
+import { waitUntil } from '../../test/support/wait.ts'
 import {
   BAD_IMAGE,
   BUDGETS,
@@ -11,8 +11,8 @@ import {
   NODES,
   PODS,
   undermine,
-} from './objects.js'
-import type { RandomApp, RandomCluster } from './random-cluster.js'
+} from './objects.ts'
+import type { RandomApp, RandomCluster } from './random-cluster.ts'
 
 /** The scheduler reports nothing when it tries a Pending pod again. */
 const QUIET_MS = { usual: 150, withPending: 1_200 }

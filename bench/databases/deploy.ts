@@ -1,9 +1,9 @@
 import { DATABASE_UID, ensureDatabaseImage } from '../../scripts/programs/database-image.mjs'
-import { type Cluster, isReady, PATIENTLY } from '../../test/support/cluster/cluster.js'
-import { waitUntil } from '../../test/support/wait.js'
-import { folderOf, objectsOf } from './objects.js'
-import { DATABASES, type Database } from './scenario.js'
-import { serverOf } from './servers.js'
+import { type Cluster, isReady, PATIENTLY } from '../../test/support/cluster/cluster.ts'
+import { waitUntil } from '../../test/support/wait.ts'
+import { folderOf, objectsOf } from './objects.ts'
+import { DATABASES, type Database } from './scenario.ts'
+import { serverOf } from './servers.ts'
 
 const PODS = '/api/v1/namespaces/default/pods'
 

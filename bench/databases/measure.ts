@@ -1,10 +1,10 @@
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { installClient, type Seen, startWriting } from '../../test/support/cluster/database-client.js'
-import { MEMORY_MIB } from '../../test/support/cluster/host-cloud.js'
-import { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { figure } from '../figure.js'
-import { brokenInstances, deployDatabases, describeDatabases } from './deploy.js'
-import { DATABASES, RESIZED } from './scenario.js'
+import { installClient, type Seen, startWriting } from '../../test/support/cluster/database-client.ts'
+import { MEMORY_MIB } from '../../test/support/cluster/host-cloud.ts'
+import { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { figure } from '../figure.ts'
+import { brokenInstances, deployDatabases, describeDatabases } from './deploy.ts'
+import { DATABASES, RESIZED } from './scenario.ts'
 
 /** After a tool has ended, the instances have this time to return. */
 const RECOVERY_MS = 90_000

@@ -1,6 +1,6 @@
 import { DATABASE_IMAGE } from '../../scripts/programs/database-image.mjs'
-import { onlyWhere } from '../../test/support/rollout/local-volumes.js'
-import type { Database } from './scenario.js'
+import { onlyWhere } from '../../test/support/rollout/local-volumes.ts'
+import type { Database } from './scenario.ts'
 
 /** What differs between the kinds of databases. */
 export interface Server {

@@ -1,5 +1,5 @@
-import { NODES } from '../../test/support/cluster/real-cluster.js'
-import { sized } from '../size.js'
+import { NODES } from '../../test/support/cluster/real-cluster.ts'
+import { sized } from '../size.ts'
 
 export interface Database {
   readonly name: string

@@ -1,5 +1,5 @@
-import { type Server, service } from './objects.js'
-import type { Database } from './scenario.js'
+import { type Server, service } from './objects.ts'
+import type { Database } from './scenario.ts'
 
 const PATRONI_PORT = 8008
 /** The cluster has no DNS, so each etcd member has a Service with a fixed address. */

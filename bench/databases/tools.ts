@@ -1,13 +1,13 @@
-import { MEMORY_MIB } from '../../test/support/cluster/host-cloud.js'
-import { HostDriver } from '../../test/support/cluster/host-driver.js'
-import { allowStartFirst, Installation } from '../../test/support/cluster/installation.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Installation as Build } from '../../test/support/rollout/command-worker.js'
-import { changedDefaults } from '../changed-defaults.js'
-import { SERVER_DEFAULTS } from '../server-defaults.js'
-import { sized } from '../size.js'
-import type { Measure } from './measure.js'
-import { DATABASES, RESIZED } from './scenario.js'
+import { MEMORY_MIB } from '../../test/support/cluster/host-cloud.ts'
+import { HostDriver } from '../../test/support/cluster/host-driver.ts'
+import { allowStartFirst, Installation } from '../../test/support/cluster/installation.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Installation as Build } from '../../test/support/rollout/command-worker.ts'
+import { changedDefaults } from '../changed-defaults.ts'
+import { SERVER_DEFAULTS } from '../server-defaults.ts'
+import { sized } from '../size.ts'
+import type { Measure } from './measure.ts'
+import { DATABASES, RESIZED } from './scenario.ts'
 
 /** Changes only the offering in the spec from `init`. Without a build, it runs this checkout. */
 export async function resizeWithNoderoll(cluster: RealCluster, measure: Measure, build: Build | null): Promise<void> {

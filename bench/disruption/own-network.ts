@@ -1,6 +1,6 @@
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
 import { CANNOT_RUN, runIsolated } from '../../scripts/real-cluster.mjs'
-import { sized } from '../size.js'
+import { sized } from '../size.ts'
 
 /** Starts this program again in the network of the real cluster. It has no route out, so `install` runs before. */
 export async function inOwnNetwork(install: () => Promise<unknown>, measure: () => Promise<void>): Promise<void> {

@@ -1,7 +1,7 @@
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { type Traffic, underTraffic } from '../../test/support/cluster/traffic.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
-import { figure } from '../figure.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { type Traffic, underTraffic } from '../../test/support/cluster/traffic.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
+import { figure } from '../figure.ts'
 
 export type Print = (metric: string, value: number, unit: string) => void
 

@@ -1,6 +1,6 @@
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import type { Workload } from '../../test/support/cluster/workloads.js'
-import { sized } from '../size.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { Workload } from '../../test/support/cluster/workloads.ts'
+import { sized } from '../size.ts'
 
 export const START_SECONDS = sized({ full: 5, tiny: 0 })
 

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
-import type { ControlPlane } from '../../test/support/kubernetes/control-plane.js'
-import { CountingRelay } from '../counting-relay.js'
+import type { ControlPlane } from '../../test/support/kubernetes/control-plane.ts'
+import { CountingRelay } from '../counting-relay.ts'
 
 export type Tool = 'noderoll' | 'kubectl'
 

@@ -1,13 +1,13 @@
 // A runbook's loop: drain a node, patch it, and uncordon it. The patch stops a service that one workload needs.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
-import { underTraffic } from '../../test/support/cluster/traffic.js'
-import { startHostService } from '../bad-changes/host-faults.js'
-import { type Print, printRequests } from '../disruption/requests.js'
-import { BUDGET } from '../disruption/workloads.js'
-import { NEVER_READY_CART } from '../move/scenarios.js'
-import { sized } from '../size.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { underTraffic } from '../../test/support/cluster/traffic.ts'
+import { startHostService } from '../bad-changes/host-faults.ts'
+import { type Print, printRequests } from '../disruption/requests.ts'
+import { BUDGET } from '../disruption/workloads.ts'
+import { NEVER_READY_CART } from '../move/scenarios.ts'
+import { sized } from '../size.ts'
 
 const CART = { ...NEVER_READY_CART, replicas: 3 }
 const AFTERMATH_SECONDS = sized({ full: 30, tiny: 1 })

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { run } from '../../scripts/cache.mjs'
 import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
-import type { KubeObject } from '../../simulation/kube-api.js'
-import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.js'
-import { watchLoop } from '../../simulation/kubelets/watch-loop.js'
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
+import type { KubeObject } from '../../simulation/kube-api.ts'
+import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.ts'
+import { watchLoop } from '../../simulation/kubelets/watch-loop.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
 
 export interface Drained {
   readonly code: number | null

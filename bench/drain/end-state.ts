@@ -1,4 +1,4 @@
-import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
 
 /** Throws unless these nodes have no pod, and are the only cordoned ones. */
 export async function requireDrained(cluster: RealCluster, nodes: readonly string[]): Promise<void> {

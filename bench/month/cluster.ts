@@ -1,4 +1,4 @@
-import { type App, appsWith, chanceOf, mostUnavailableOf } from '../workload-mix.js'
+import { type App, appsWith, chanceOf, mostUnavailableOf } from '../workload-mix.ts'
 
 export interface ClusterNode {
   readonly name: string

@@ -1,9 +1,9 @@
-import { changedDefaults } from '../changed-defaults.js'
-import { figure } from '../figure.js'
-import type { Cluster } from './cluster.js'
-import type { Options } from './options.js'
-import { type Outcome, type Round, roundPlayer } from './round.js'
-import { rowsFor } from './rows.js'
+import { changedDefaults } from '../changed-defaults.ts'
+import { figure } from '../figure.ts'
+import type { Cluster } from './cluster.ts'
+import type { Options } from './options.ts'
+import { type Outcome, type Round, roundPlayer } from './round.ts'
+import { rowsFor } from './rows.ts'
 
 export async function compareTools(cluster: Cluster, options: Options): Promise<void> {
   const { nodes, apps } = cluster

@@ -1,9 +1,9 @@
-import { isTestPod } from '../../simulation/kubelets/test-pod.js'
-import { PODS, type Pod } from '../../simulation/kubernetes/kinds/pod.js'
-import { isTerminating, isTrue } from '../../simulation/kubernetes/objects/api-object.js'
-import { seconds } from '../../test/stories/virtual/clock.js'
-import type { World } from '../../test/stories/world/world.js'
-import { type App, leastReadyOf } from '../workload-mix.js'
+import { isTestPod } from '../../simulation/kubelets/test-pod.ts'
+import { PODS, type Pod } from '../../simulation/kubernetes/kinds/pod.ts'
+import { isTerminating, isTrue } from '../../simulation/kubernetes/objects/api-object.ts'
+import { seconds } from '../../test/stories/virtual/clock.ts'
+import type { World } from '../../test/stories/world/world.ts'
+import { type App, leastReadyOf } from '../workload-mix.ts'
 
 /** A workload counts once, however often and however briefly it has lacked pods. */
 export interface Harm {

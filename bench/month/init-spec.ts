@@ -1,6 +1,6 @@
 import { parse } from 'yaml'
-import { usualLimit } from '../../src/core/pools/usual-limit.js'
-import { specText } from '../../src/local/init/spec-text.js'
+import { usualLimit } from '../../src/core/pools/usual-limit.ts'
+import { specText } from '../../src/local/init/spec-text.ts'
 
 /** The spec that `init` writes for the virtual cluster. A new VM size stands for the update. */
 export function specOfInit(nodeCount: number, poolSettings: object = {}): object {

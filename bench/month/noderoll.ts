@@ -1,10 +1,10 @@
 import { ApplicationFailure } from '@temporalio/common'
-import { currentRollout } from '../../src/workflows/cluster-rollout.js'
-import { Execution } from '../../test/stories/virtual/execution.js'
-import { CancellationScope } from '../../test/stories/virtual/sdk.js'
-import { startWorker } from '../../test/stories/worker/worker.js'
-import type { World } from '../../test/stories/world/world.js'
-import type { End } from './end.js'
+import { currentRollout } from '../../src/workflows/cluster-rollout.ts'
+import { Execution } from '../../test/stories/virtual/execution.ts'
+import { CancellationScope } from '../../test/stories/virtual/sdk.ts'
+import { startWorker } from '../../test/stories/worker/worker.ts'
+import type { World } from '../../test/stories/world/world.ts'
+import type { End } from './end.ts'
 
 export interface Noderoll {
   readonly kind: 'noderoll'

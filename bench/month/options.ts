@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { ROW_NAMES, type RowName } from './rows.js'
+import { ROW_NAMES, type RowName } from './rows.ts'
 
 export interface Options {
   readonly isReal: boolean

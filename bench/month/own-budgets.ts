@@ -1,7 +1,7 @@
-import { DisruptionController } from '../../simulation/kubernetes/controllers/disruption-controller.js'
-import { BUDGETS } from '../../simulation/kubernetes/kinds/budget.js'
-import { PODS } from '../../simulation/kubernetes/kinds/pod.js'
-import { type Change, keyOfObject } from '../../simulation/kubernetes/objects/store.js'
+import { DisruptionController } from '../../simulation/kubernetes/controllers/disruption-controller.ts'
+import { BUDGETS } from '../../simulation/kubernetes/kinds/budget.ts'
+import { PODS } from '../../simulation/kubernetes/kinds/pod.ts'
+import { type Change, keyOfObject } from '../../simulation/kubernetes/objects/store.ts'
 
 /**
  * The simulation recounts all PDBs after each change of a pod, which is too slow for thousands of pods.

@@ -1,11 +1,11 @@
-import { VirtualThread } from '../../test/stories/virtual-thread.js'
-import type { Cluster } from './cluster.js'
-import type { End } from './end.js'
-import type { Harm } from './harm-watch.js'
-import type { CarefulLoop } from './models/careful-loop.js'
-import type { Kubespray } from './models/kubespray.js'
-import type { Kured } from './models/kured.js'
-import type { Noderoll } from './noderoll.js'
+import { VirtualThread } from '../../test/stories/virtual-thread.ts'
+import type { Cluster } from './cluster.ts'
+import type { End } from './end.ts'
+import type { Harm } from './harm-watch.ts'
+import type { CarefulLoop } from './models/careful-loop.ts'
+import type { Kubespray } from './models/kubespray.ts'
+import type { Kured } from './models/kured.ts'
+import type { Noderoll } from './noderoll.ts'
 
 export type Tool = Noderoll | CarefulLoop | Kured | Kubespray
 

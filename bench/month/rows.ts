@@ -1,6 +1,6 @@
-import { type Cluster, withAllBudgets } from './cluster.js'
-import { specOfInit } from './init-spec.js'
-import type { Tool } from './round.js'
+import { type Cluster, withAllBudgets } from './cluster.ts'
+import { specOfInit } from './init-spec.ts'
+import type { Tool } from './round.ts'
 
 export const ROW_NAMES = [
   'noderoll',

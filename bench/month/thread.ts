@@ -1,8 +1,8 @@
-import '../../test/stories/virtual/clock.js'
+import '../../test/stories/virtual/clock.ts'
 import { parentPort } from 'node:worker_threads'
-import { recountOnlyOwnBudgets } from './own-budgets.js'
-import { playRound } from './play-round.js'
-import type { Round } from './round.js'
+import { recountOnlyOwnBudgets } from './own-budgets.ts'
+import { playRound } from './play-round.ts'
+import type { Round } from './round.ts'
 
 recountOnlyOwnBudgets()
 parentPort?.on('message', async (round: Round) => parentPort?.postMessage(await playRound(round)))

@@ -1,9 +1,9 @@
-import { sleep } from '../../test/stories/virtual/clock.js'
-import { CREATING_SECONDS } from '../../test/stories/world/kubelets.js'
-import { World } from '../../test/stories/world/world.js'
-import { BUDGETS, NODES } from '../../test/support/operators/operator.js'
-import { PODS_PER_NODE, ZONE_LABEL } from './cluster.js'
-import type { Round } from './round.js'
+import { sleep } from '../../test/stories/virtual/clock.ts'
+import { CREATING_SECONDS } from '../../test/stories/world/kubelets.ts'
+import { World } from '../../test/stories/world/world.ts'
+import { BUDGETS, NODES } from '../../test/support/operators/operator.ts'
+import { PODS_PER_NODE, ZONE_LABEL } from './cluster.ts'
+import type { Round } from './round.ts'
 
 const ROOM_PER_NODE = PODS_PER_NODE * 1.5
 /** After the bad change, each pod on a changed node crashes so long after it gets Ready. */

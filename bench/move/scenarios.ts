@@ -1,5 +1,5 @@
-import { PORT, type Workload } from '../../test/support/cluster/workloads.js'
-import { BUDGET, PAIR, SINGLE, START_SECONDS, WORKLOADS } from '../disruption/workloads.js'
+import { PORT, type Workload } from '../../test/support/cluster/workloads.ts'
+import { BUDGET, PAIR, SINGLE, START_SECONDS, WORKLOADS } from '../disruption/workloads.ts'
 
 export interface Scenario {
   readonly name: string

@@ -1,5 +1,5 @@
-import { type Api, type Operator, podsIn } from '../../test/support/operators/operator.js'
-import { QUICK_STOP } from './create-app.js'
+import { type Api, type Operator, podsIn } from '../../test/support/operators/operator.ts'
+import { QUICK_STOP } from './create-app.ts'
 
 const [namespace, name] = ['selfhosted', 'backup']
 const JOBS = `/apis/batch/v1/namespaces/${namespace}/jobs`

@@ -1,7 +1,7 @@
-import { DNS_LABELS } from '../../simulation/cluster-dns.js'
-import type { KubeApi } from '../../simulation/kube-api.js'
-import { POD_TIMES } from '../../simulation/kubelets/pod-object.js'
-import { type App, NODE_WITH_LOCAL_VOLUME, type Storage } from './apps.js'
+import { DNS_LABELS } from '../../simulation/cluster-dns.ts'
+import type { KubeApi } from '../../simulation/kube-api.ts'
+import { POD_TIMES } from '../../simulation/kubelets/pod-object.ts'
+import { type App, NODE_WITH_LOCAL_VOLUME, type Storage } from './apps.ts'
 
 export const QUICK_STOP = { [POD_TIMES.stopMs]: '500' }
 

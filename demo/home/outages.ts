@@ -1,4 +1,4 @@
-import { type Application, type Availability, nameOf, wentDown } from '../applications.js'
+import { type Application, type Availability, nameOf, wentDown } from '../applications.ts'
 
 /** Single replicas must go down in this cluster. So the demo demands only that each application comes back. */
 export function areAllBack({ applications }: Availability): boolean {

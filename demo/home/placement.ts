@@ -1,5 +1,5 @@
-import type { KubeApi } from '../../simulation/kube-api.js'
-import { NODES } from '../../test/support/operators/operator.js'
+import type { KubeApi } from '../../simulation/kube-api.ts'
+import { NODES } from '../../test/support/operators/operator.ts'
 
 export const WORKERS: readonly string[] = ['w-1', 'w-2', 'w-3', 'w-4']
 const NOT_ITS_TURN = { key: 'simulation.noderoll.io/not-its-turn', effect: 'PreferNoSchedule' }

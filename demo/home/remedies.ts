@@ -1,5 +1,5 @@
-import { KubeApi, type KubeApiAccess } from '../../simulation/kube-api.js'
-import { waitUntil } from '../../test/support/wait.js'
+import { KubeApi, type KubeApiAccess } from '../../simulation/kube-api.ts'
+import { waitUntil } from '../../test/support/wait.ts'
 
 const BUDGET = '/apis/policy/v1/namespaces/selfhosted/poddisruptionbudgets/gitea'
 const BARE_POD = '/api/v1/namespaces/default/pods/netshoot'

@@ -1,13 +1,13 @@
 // The start of noderoll-check.mjs: the command line of noderoll with only the command `check`.
 import { relative } from 'node:path'
 import packageJson from '../../package.json' with { type: 'json' }
-import { addCheck } from '../../src/cli/check.js'
-import { EXIT } from '../../src/cli/output/exit-codes.js'
-import { spellCommands } from '../../src/cli/output/own-name.js'
-import { programOf } from '../../src/cli/program-of.js'
-import { runProgram } from '../../src/cli/run-program.js'
-import { sayCommand } from '../../src/core/findings/reader.js'
-import { NAMES } from '../../src/core/text/commands-in-text.js'
+import { addCheck } from '../../src/cli/check.ts'
+import { EXIT } from '../../src/cli/output/exit-codes.ts'
+import { spellCommands } from '../../src/cli/output/own-name.ts'
+import { programOf } from '../../src/cli/program-of.ts'
+import { runProgram } from '../../src/cli/run-program.ts'
+import { sayCommand } from '../../src/core/findings/reader.ts'
+import { NAMES } from '../../src/core/text/commands-in-text.ts'
 
 const [node = '', file = '', ...words] = process.argv
 const [first = ''] = words

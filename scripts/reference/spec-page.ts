@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { CONTROL_PLANES, MACHINES } from '../../src/providers/table.js'
-import { rolloutSchema, targetSchema, writtenJsonSchema } from '../../src/spec/schema.js'
-import { linkTo, tablesOf } from './tables.js'
+import { CONTROL_PLANES, MACHINES } from '../../src/providers/table.ts'
+import { rolloutSchema, targetSchema, writtenJsonSchema } from '../../src/spec/schema.ts'
+import { linkTo, tablesOf } from './tables.ts'
 
 const EXAMPLE = new URL('../../docs/example-spec.yaml', import.meta.url)
 

@@ -1,4 +1,4 @@
-import type { ArmError } from './arm-state.js'
+import type { ArmError } from './arm-state.ts'
 
 export interface ArmAnswer {
   readonly status: number

@@ -1,6 +1,6 @@
-import type { ArmSettings } from './arm-settings.js'
-import type { ArmOperation } from './arm-state.js'
-import type { ArmWrite } from './arm-write.js'
+import type { ArmSettings } from './arm-settings.ts'
+import type { ArmOperation } from './arm-state.ts'
+import type { ArmWrite } from './arm-write.ts'
 
 /** Returns the headers with which ARM announces a long-running operation. */
 export function asyncHeaders(

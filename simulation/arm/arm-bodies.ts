@@ -1,5 +1,5 @@
-import type { ArmSettings } from './arm-settings.js'
-import { type ArmAvailabilitySet, type ArmDisk, type ArmNamed, type ArmState, type ArmVm, keyOf } from './arm-state.js'
+import type { ArmSettings } from './arm-settings.ts'
+import { type ArmAvailabilitySet, type ArmDisk, type ArmNamed, type ArmState, type ArmVm, keyOf } from './arm-state.ts'
 
 /** Builds the response bodies of resources in ARM's format. */
 export class ArmBodies {

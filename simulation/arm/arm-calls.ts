@@ -1,4 +1,4 @@
-import { SCALE_SET_CALLS, type ScaleSetCallName } from './scale-sets/scale-set-calls.js'
+import { SCALE_SET_CALLS, type ScaleSetCallName } from './scale-sets/scale-set-calls.ts'
 
 /** The supported ARM calls, except those for scale sets. `other` is any unsupported request. */
 const ARM_CALLS = [

@@ -1,7 +1,7 @@
-import type { KubeApiAccess } from '../kube-api.js'
-import { SimulatedKubelets, type SimulatedKubeletsOptions } from '../kubelets/kubelets.js'
-import { ArmCloud, type ArmCloudOptions } from './arm-cloud.js'
-import type { NewVm } from './new-vm.js'
+import type { KubeApiAccess } from '../kube-api.ts'
+import { SimulatedKubelets, type SimulatedKubeletsOptions } from '../kubelets/kubelets.ts'
+import { ArmCloud, type ArmCloudOptions } from './arm-cloud.ts'
+import type { NewVm } from './new-vm.ts'
 
 export interface ArmClusterOptions extends ArmCloudOptions {
   readonly kubernetes: KubeApiAccess

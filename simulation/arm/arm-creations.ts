@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import type { ArmCall } from './arm-calls.js'
-import { fieldsOf, textsOf } from './arm-rules.js'
-import type { ArmSettings } from './arm-settings.js'
-import { skuOf } from './arm-size-rules.js'
-import { capability } from './arm-skus.js'
-import { type ArmDisk, type ArmVm, keyOf } from './arm-state.js'
+import type { ArmCall } from './arm-calls.ts'
+import { fieldsOf, textsOf } from './arm-rules.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import { skuOf } from './arm-size-rules.ts'
+import { capability } from './arm-skus.ts'
+import { type ArmDisk, type ArmVm, keyOf } from './arm-state.ts'
 
 /** Builds a VM and its OS disk from the body of a PUT request. Reads only the fields that the simulator needs. */
 export function createVm(settings: ArmSettings, call: ArmCall, body: unknown): { vm: ArmVm; disk: ArmDisk } {

@@ -1,6 +1,6 @@
-import type { ArmCallName } from './arm-calls.js'
-import type { ArmRequest } from './arm-log.js'
-import type { ArmError } from './arm-state.js'
+import type { ArmCallName } from './arm-calls.ts'
+import type { ArmRequest } from './arm-log.ts'
+import type { ArmError } from './arm-state.ts'
 
 /**
  * A failure that the ARM simulator produces for a request.

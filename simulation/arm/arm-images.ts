@@ -1,9 +1,9 @@
-import { type ArmAnswer, answer, refuse } from './arm-answer.js'
-import type { ArmCall } from './arm-calls.js'
-import type { ArmSettings } from './arm-settings.js'
-import type { ArmRefusal } from './arm-size-rules.js'
-import { imageVersionOf } from './scale-sets/scale-set-model.js'
-import type { ArmFields } from './scale-sets/scale-set-state.js'
+import { type ArmAnswer, answer, refuse } from './arm-answer.ts'
+import type { ArmCall } from './arm-calls.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import type { ArmRefusal } from './arm-size-rules.ts'
+import { imageVersionOf } from './scale-sets/scale-set-model.ts'
+import type { ArmFields } from './scale-sets/scale-set-state.ts'
 
 export const IMAGE_VERSIONS: readonly string[] = ['13.0.1', '13.0.2', '13.1.0', '13.2.0', '13.3.0', '1.30.1', '1.31.0']
 

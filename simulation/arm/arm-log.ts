@@ -1,4 +1,4 @@
-import type { ArmCallName } from './arm-calls.js'
+import type { ArmCallName } from './arm-calls.ts'
 
 /** A logged request and its response. The simulator adds the response while it processes the request. */
 export interface ArmRequest {

@@ -1,7 +1,7 @@
-import type { SimulatedCloud } from '../cloud/cloud.js'
-import type { SimulatedMachine, SimulatedPower } from '../cloud/cloud-state.js'
-import { newMachine } from '../cloud/new-machine.js'
-import { type ArmPower, type ArmState, type ArmVm, keyOfVm } from './arm-state.js'
+import type { SimulatedCloud } from '../cloud/cloud.ts'
+import type { SimulatedMachine, SimulatedPower } from '../cloud/cloud-state.ts'
+import { newMachine } from '../cloud/new-machine.ts'
+import { type ArmPower, type ArmState, type ArmVm, keyOfVm } from './arm-state.ts'
 
 const POWERS: Readonly<Record<ArmPower, SimulatedPower>> = {
   running: 'running',

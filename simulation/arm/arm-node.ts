@@ -1,5 +1,5 @@
-import type { MachineType } from '../../src/core/model/machine.js'
-import type { SimulatedTaint } from '../cloud/cloud-state.js'
+import type { MachineType } from '../../src/core/model/machine.ts'
+import type { SimulatedTaint } from '../cloud/cloud-state.ts'
 
 /** Role of a VM in its Kubernetes cluster. ARM responses do not contain this data. */
 export interface ArmNode {

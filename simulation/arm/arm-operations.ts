@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import type { ArmFaultEffect } from './arm-faults.js'
-import type { ArmSettings } from './arm-settings.js'
-import type { ArmChange, ArmError, ArmOperation, ArmState, ArmVm } from './arm-state.js'
-import { changeInstance } from './scale-sets/instance-changes.js'
+import type { ArmFaultEffect } from './arm-faults.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import type { ArmChange, ArmError, ArmOperation, ArmState, ArmVm } from './arm-state.ts'
+import { changeInstance } from './scale-sets/instance-changes.ts'
 
 const SHRINK: ArmError = { code: 'InvalidParameter', message: 'Disks or snapshot cannot be resized down.' }
 

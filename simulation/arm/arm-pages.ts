@@ -1,5 +1,5 @@
-import type { ArmAnswer } from './arm-answer.js'
-import type { ArmCallName } from './arm-calls.js'
+import type { ArmAnswer } from './arm-answer.ts'
+import type { ArmCallName } from './arm-calls.ts'
 
 const FROM = '$skiptoken'
 

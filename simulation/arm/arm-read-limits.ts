@@ -1,5 +1,5 @@
-import { type ArmAnswer, refuse } from './arm-answer.js'
-import type { ArmCall, ArmCallName } from './arm-calls.js'
+import { type ArmAnswer, refuse } from './arm-answer.ts'
+import type { ArmCall, ArmCallName } from './arm-calls.ts'
 
 interface Policy {
   readonly name: string

@@ -1,12 +1,12 @@
-import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.js'
-import { type ArmBodies, keyOfId } from './arm-bodies.js'
-import type { ArmCall } from './arm-calls.js'
-import { readImageVersion } from './arm-images.js'
-import type { ArmSettings } from './arm-settings.js'
-import { coresInUse, isAllocated, limitOf, skuOf, vmSkus } from './arm-size-rules.js'
-import { type ArmSku, capability, coresOf } from './arm-skus.js'
-import { type ArmNamed, type ArmState, type ArmVm, keyOf } from './arm-state.js'
-import { autoscaleBodies } from './scale-sets/autoscale-setting.js'
+import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.ts'
+import { type ArmBodies, keyOfId } from './arm-bodies.ts'
+import type { ArmCall } from './arm-calls.ts'
+import { readImageVersion } from './arm-images.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import { coresInUse, isAllocated, limitOf, skuOf, vmSkus } from './arm-size-rules.ts'
+import { type ArmSku, capability, coresOf } from './arm-skus.ts'
+import { type ArmNamed, type ArmState, type ArmVm, keyOf } from './arm-state.ts'
+import { autoscaleBodies } from './scale-sets/autoscale-setting.ts'
 
 /**
  * Returns the response to a GET request, or ARM's error if the resource group does not exist. Returns null for all

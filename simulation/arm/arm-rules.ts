@@ -1,7 +1,7 @@
-import { keyOfId } from './arm-bodies.js'
-import type { ArmSettings } from './arm-settings.js'
-import { type ArmRefusal, isAllocated, sizeRefusal, skuOf } from './arm-size-rules.js'
-import type { ArmChange, ArmDisk, ArmState, ArmVm } from './arm-state.js'
+import { keyOfId } from './arm-bodies.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import { type ArmRefusal, isAllocated, sizeRefusal, skuOf } from './arm-size-rules.ts'
+import type { ArmChange, ArmDisk, ArmState, ArmVm } from './arm-state.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,4 +1,4 @@
-import type { ArmSku } from './arm-skus.js'
+import type { ArmSku } from './arm-skus.ts'
 
 /** Settings of the ARM simulator. */
 export interface ArmSettings {

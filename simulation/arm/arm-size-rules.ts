@@ -1,6 +1,6 @@
-import type { ArmSettings } from './arm-settings.js'
-import { type ArmSku, capability, coresOf } from './arm-skus.js'
-import type { ArmError, ArmState, ArmVm } from './arm-state.js'
+import type { ArmSettings } from './arm-settings.ts'
+import { type ArmSku, capability, coresOf } from './arm-skus.ts'
+import type { ArmError, ArmState, ArmVm } from './arm-state.ts'
 
 export interface ArmRefusal {
   readonly status: number

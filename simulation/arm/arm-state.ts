@@ -1,5 +1,5 @@
-import type { ArmNode } from './arm-node.js'
-import type { ArmInstance, ArmScaleSet, InstanceChange, ScaleSetChange } from './scale-sets/scale-set-state.js'
+import type { ArmNode } from './arm-node.ts'
+import type { ArmInstance, ArmScaleSet, InstanceChange, ScaleSetChange } from './scale-sets/scale-set-state.ts'
 
 /**
  * The complete state of the ARM simulator. Tests can read and change it directly. The keys of `operations` are

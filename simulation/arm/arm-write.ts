@@ -1,5 +1,5 @@
-import type { ArmCall } from './arm-calls.js'
-import type { ArmFaultEffect } from './arm-faults.js'
+import type { ArmCall } from './arm-calls.ts'
+import type { ArmFaultEffect } from './arm-faults.ts'
 
 /** A request that changes a resource. */
 export interface ArmWrite {

@@ -1,12 +1,12 @@
-import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.js'
-import { asyncHeaders } from './arm-async-headers.js'
-import type { ArmBodies } from './arm-bodies.js'
-import { createDisk, createVm } from './arm-creations.js'
-import type { ArmOperations } from './arm-operations.js'
-import { busyRefusal, etagRefusal, judgeDisk, judgePower, judgeUpdate } from './arm-rules.js'
-import type { ArmSettings } from './arm-settings.js'
-import { type ArmChange, type ArmOperation, type ArmState, type ArmVm, keyOf } from './arm-state.js'
-import type { ArmWrite } from './arm-write.js'
+import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.ts'
+import { asyncHeaders } from './arm-async-headers.ts'
+import type { ArmBodies } from './arm-bodies.ts'
+import { createDisk, createVm } from './arm-creations.ts'
+import type { ArmOperations } from './arm-operations.ts'
+import { busyRefusal, etagRefusal, judgeDisk, judgePower, judgeUpdate } from './arm-rules.ts'
+import type { ArmSettings } from './arm-settings.ts'
+import { type ArmChange, type ArmOperation, type ArmState, type ArmVm, keyOf } from './arm-state.ts'
+import type { ArmWrite } from './arm-write.ts'
 
 /** Checks and starts changes of VMs and disks. Processes all requests except GET. */
 export class ArmWrites {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendJson } from '../local-server.js'
+import { sendJson } from '../local-server.ts'
 
 export const IDENTITY_PATH = '/msi/token'
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import type { MachineType } from '../../src/core/model/machine.js'
-import type { SimulatedTaint } from '../cloud/cloud-state.js'
-import { type ArmDisk, type ArmVm, keyOf } from './arm-state.js'
+import type { MachineType } from '../../src/core/model/machine.ts'
+import type { SimulatedTaint } from '../cloud/cloud-state.ts'
+import { type ArmDisk, type ArmVm, keyOf } from './arm-state.ts'
 
 /**
  * Settings of a new VM. By default, the VM is running, has a 64 GiB OS disk, and is in no zone, placement group,

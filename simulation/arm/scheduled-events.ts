@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { jsonBody, LocalServer, sendJson } from '../local-server.js'
-import type { ArmCloud } from './arm-cloud.js'
+import { jsonBody, LocalServer, sendJson } from '../local-server.ts'
+import type { ArmCloud } from './arm-cloud.ts'
 
 // Sources: Microsoft's pages "Scheduled Events" (SE) and "Terminate notification for scale set instances" (TN).
 

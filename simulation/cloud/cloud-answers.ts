@@ -1,7 +1,7 @@
-import type { CloudCall } from './cloud-calls.js'
-import type { CloudOperations } from './cloud-operations.js'
-import { judge, wordsOf } from './cloud-rules.js'
-import type { Act, CloudState, SimulatedCloudCluster, SimulatedMachine } from './cloud-state.js'
+import type { CloudCall } from './cloud-calls.ts'
+import type { CloudOperations } from './cloud-operations.ts'
+import { judge, wordsOf } from './cloud-rules.ts'
+import type { Act, CloudState, SimulatedCloudCluster, SimulatedMachine } from './cloud-state.ts'
 import {
   apiServerReady,
   etcdHealth,
@@ -9,8 +9,8 @@ import {
   type HealthAnswer,
   memberList,
   moveLeader,
-} from './control-plane-health.js'
-import type { FaultEffect } from './faults.js'
+} from './control-plane-health.ts'
+import type { FaultEffect } from './faults.ts'
 
 export interface Answer {
   readonly status: number

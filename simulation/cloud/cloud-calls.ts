@@ -1,5 +1,5 @@
-import type { Act } from './cloud-state.js'
-import type { CallName } from './request-log.js'
+import type { Act } from './cloud-state.ts'
+import type { CallName } from './request-log.ts'
 
 /** A parsed request: the call and the object that the call refers to. */
 export type CloudCall =

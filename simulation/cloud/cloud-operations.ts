@@ -1,6 +1,6 @@
-import { applyChange } from './cloud-rules.js'
-import type { Act, CloudOperation, CloudState, SimulatedMachine } from './cloud-state.js'
-import type { FaultEffect } from './faults.js'
+import { applyChange } from './cloud-rules.ts'
+import type { Act, CloudOperation, CloudState, SimulatedMachine } from './cloud-state.ts'
+import type { FaultEffect } from './faults.ts'
 
 const OPERATIONS_KEPT = 5_000
 

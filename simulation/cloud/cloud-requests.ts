@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Unsubscribe } from '../changes.js'
-import { jsonBody, sendJson } from '../local-server.js'
-import { type Answer, answerCall } from './cloud-answers.js'
-import { type CloudCall, parseCall } from './cloud-calls.js'
-import type { CloudOperations } from './cloud-operations.js'
-import type { CloudState } from './cloud-state.js'
-import { type FaultEffect, type FaultList, matches, type RequestMatch } from './faults.js'
-import type { LoggedRequest, RequestLog } from './request-log.js'
+import type { Unsubscribe } from '../changes.ts'
+import { jsonBody, sendJson } from '../local-server.ts'
+import { type Answer, answerCall } from './cloud-answers.ts'
+import { type CloudCall, parseCall } from './cloud-calls.ts'
+import type { CloudOperations } from './cloud-operations.ts'
+import type { CloudState } from './cloud-state.ts'
+import { type FaultEffect, type FaultList, matches, type RequestMatch } from './faults.ts'
+import type { LoggedRequest, RequestLog } from './request-log.ts'
 
 export type RequestHook = (request: LoggedRequest) => void | Promise<void>
 

@@ -1,4 +1,4 @@
-import type { Act, CloudState, SimulatedMachine } from './cloud-state.js'
+import type { Act, CloudState, SimulatedMachine } from './cloud-state.ts'
 
 /** How the simulated cloud responds to a requested change of a machine. */
 export type Verdict =

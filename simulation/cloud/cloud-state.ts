@@ -1,4 +1,4 @@
-import type { AffinityGroup, MachineType, PowerState } from '../../src/core/model/machine.js'
+import type { AffinityGroup, MachineType, PowerState } from '../../src/core/model/machine.ts'
 
 /** The complete state of a simulated cloud. Tests can read and change it directly. */
 export interface CloudState {

@@ -1,9 +1,9 @@
-import type { AffinityGroup } from '../../src/core/model/machine.js'
-import { Changes, type Unsubscribe } from '../changes.js'
-import { LocalServer } from '../local-server.js'
-import { CloudOperations } from './cloud-operations.js'
-import { CloudRequests, type RequestHook } from './cloud-requests.js'
-import { judge } from './cloud-rules.js'
+import type { AffinityGroup } from '../../src/core/model/machine.ts'
+import { Changes, type Unsubscribe } from '../changes.ts'
+import { LocalServer } from '../local-server.ts'
+import { CloudOperations } from './cloud-operations.ts'
+import { CloudRequests, type RequestHook } from './cloud-requests.ts'
+import { judge } from './cloud-rules.ts'
 import {
   type Act,
   type CloudOperation,
@@ -15,10 +15,10 @@ import {
   type SimulatedEtcdMember,
   type SimulatedMachine,
   type SimulatedOffering,
-} from './cloud-state.js'
-import { FaultList, type RequestMatch } from './faults.js'
-import { type NewMachine, newMachine } from './new-machine.js'
-import { RequestLog } from './request-log.js'
+} from './cloud-state.ts'
+import { FaultList, type RequestMatch } from './faults.ts'
+import { type NewMachine, newMachine } from './new-machine.ts'
+import { RequestLog } from './request-log.ts'
 
 export interface SimulatedCloudOptions {
   readonly offerings?: readonly SimulatedOffering[]

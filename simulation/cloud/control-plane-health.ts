@@ -1,4 +1,4 @@
-import type { CloudState, SimulatedCloudCluster, SimulatedEtcdMember, SimulatedMachine } from './cloud-state.js'
+import type { CloudState, SimulatedCloudCluster, SimulatedEtcdMember, SimulatedMachine } from './cloud-state.ts'
 
 /**
  * HTTP response of an etcd member or an API server. Null if the member or server is down: the simulated cloud then

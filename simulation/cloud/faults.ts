@@ -1,4 +1,4 @@
-import type { CallName, LoggedRequest } from './request-log.js'
+import type { CallName, LoggedRequest } from './request-log.ts'
 
 /**
  * A failure that the simulated cloud produces for a request.

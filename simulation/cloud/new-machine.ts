@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import type { MachineType } from '../../src/core/model/machine.js'
-import type { CloudState, SimulatedMachine, SimulatedTaint } from './cloud-state.js'
+import type { MachineType } from '../../src/core/model/machine.ts'
+import type { CloudState, SimulatedMachine, SimulatedTaint } from './cloud-state.ts'
 
 export interface NewMachine {
   readonly cluster: string

@@ -1,4 +1,4 @@
-import { Changes } from '../changes.js'
+import { Changes } from '../changes.ts'
 
 /** All calls that the simulated cloud supports. `other` is an unknown or invalid request. */
 const CALL_NAMES = [

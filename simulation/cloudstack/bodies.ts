@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { SimulatedMachine, SimulatedOffering } from '../cloud/cloud-state.js'
+import type { SimulatedMachine, SimulatedOffering } from '../cloud/cloud-state.ts'
 
 const STATES = { running: 'Running', stopped: 'Stopped', starting: 'Starting', stopping: 'Stopping' } as const
 const GIB = 1024 ** 3

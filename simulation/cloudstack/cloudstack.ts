@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { SimulatedCloud } from '../cloud/cloud.js'
-import { LocalServer } from '../local-server.js'
-import { type CloudStackOptions, Commands, type Refused } from './commands.js'
-import { Faults } from './faults.js'
-import { type Keys, signatureProblem } from './signature-check.js'
+import type { SimulatedCloud } from '../cloud/cloud.ts'
+import { LocalServer } from '../local-server.ts'
+import { type CloudStackOptions, Commands, type Refused } from './commands.ts'
+import { Faults } from './faults.ts'
+import { type Keys, signatureProblem } from './signature-check.ts'
 
 export interface LoggedCommand {
   readonly command: string

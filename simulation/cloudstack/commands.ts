@@ -1,9 +1,9 @@
-import type { SimulatedCloud } from '../cloud/cloud.js'
-import type { Act, SimulatedMachine } from '../cloud/cloud-state.js'
-import { clusterBody, DISK_OFFERINGS, groupBody, uuidOf, vmBody, volumeBody } from './bodies.js'
-import type { Effect } from './faults.js'
-import { type ApiError, Jobs } from './jobs.js'
-import { type DetailsByOffering, listedOfferings, scaleError } from './offerings.js'
+import type { SimulatedCloud } from '../cloud/cloud.ts'
+import type { Act, SimulatedMachine } from '../cloud/cloud-state.ts'
+import { clusterBody, DISK_OFFERINGS, groupBody, uuidOf, vmBody, volumeBody } from './bodies.ts'
+import type { Effect } from './faults.ts'
+import { type ApiError, Jobs } from './jobs.ts'
+import { type DetailsByOffering, listedOfferings, scaleError } from './offerings.ts'
 
 export interface CloudStackOptions {
   /** The version of the management server. Default: 4.22.1.0. */

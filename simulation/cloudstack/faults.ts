@@ -1,4 +1,4 @@
-import type { ApiError } from './jobs.js'
+import type { ApiError } from './jobs.ts'
 
 /**
  * A failure that the simulated CloudStack produces.

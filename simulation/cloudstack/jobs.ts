@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { CloudOperation } from '../cloud/cloud-state.js'
+import type { CloudOperation } from '../cloud/cloud-state.ts'
 
 export interface ApiError {
   readonly code: number

@@ -1,6 +1,6 @@
-import type { SimulatedOffering } from '../cloud/cloud-state.js'
-import { offeringBody } from './bodies.js'
-import type { ApiError } from './jobs.js'
+import type { SimulatedOffering } from '../cloud/cloud-state.ts'
+import { offeringBody } from './bodies.ts'
+import type { ApiError } from './jobs.ts'
 
 /** The fields of a service offering that only CloudStack has, with the names of its API. */
 export interface OfferingDetails {

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { jsonBody, LocalServer, sendJson } from '../local-server.js'
-import { Refusal } from './errors.js'
-import { SimulatedProject } from './project.js'
-import { RateLimit } from './rate-limit.js'
-import { route } from './routes.js'
+import { jsonBody, LocalServer, sendJson } from '../local-server.ts'
+import { Refusal } from './errors.ts'
+import { SimulatedProject } from './project.ts'
+import { RateLimit } from './rate-limit.ts'
+import { route } from './routes.ts'
 
 /** The API of Hetzner Cloud for one project, on 127.0.0.1. */
 export class SimulatedHetzner {

@@ -1,5 +1,5 @@
-import { Refusal } from './errors.js'
-import { type Action, isOffered, newAction, newServer, newTypes, type Server, type ServerType } from './resources.js'
+import { Refusal } from './errors.ts'
+import { type Action, isOffered, newAction, newServer, newTypes, type Server, type ServerType } from './resources.ts'
 
 const FIRST_ID = 4711
 

@@ -1,4 +1,4 @@
-import { Refusal } from './errors.js'
+import { Refusal } from './errors.ts'
 
 const PER_HOUR = 3600
 

@@ -1,5 +1,5 @@
-import { Refusal } from './errors.js'
-import type { SimulatedProject } from './project.js'
+import { Refusal } from './errors.ts'
+import type { SimulatedProject } from './project.ts'
 
 const DEFAULT_PAGE = 25
 const LARGEST_PAGE = 50

@@ -1,4 +1,4 @@
-import type { SimulatedHost } from './simulated-hosts.js'
+import type { SimulatedHost } from './simulated-hosts.ts'
 
 /** If this file exists, the host boots the release in it, as with `GRUB_DEFAULT`. */
 export const DEFAULT_KERNEL = '/etc/default-kernel'

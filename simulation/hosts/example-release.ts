@@ -2,7 +2,7 @@ import { appendFile, copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
-import type { SimulatedHost } from './simulated-hosts.js'
+import type { SimulatedHost } from './simulated-hosts.ts'
 
 /** Short times, so that the tests are fast. */
 const HEALTH = { delay: 0.1, interval: 0.1, timeout: 3, period: 0.3 }

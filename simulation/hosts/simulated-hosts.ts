@@ -9,8 +9,8 @@ import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { Changes } from '../changes.js'
-import type { HostIds } from '../kubelets/kubelet.js'
+import { Changes } from '../changes.ts'
+import type { HostIds } from '../kubelets/kubelet.ts'
 
 const SCRIPT = join(dirname(fileURLToPath(import.meta.url)), 'host.sh')
 const BOOT_MS = 60_000

@@ -1,4 +1,4 @@
-import type { CloudState, SimulatedMachine } from '../cloud/cloud-state.js'
+import type { CloudState, SimulatedMachine } from '../cloud/cloud-state.ts'
 
 /**
  * Decides when the Node of a deleted machine goes. Azure's cloud controller manager looks a machine up in a cache that

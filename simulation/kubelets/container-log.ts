@@ -1,4 +1,4 @@
-import type { ContainerReport } from './container.js'
+import type { ContainerReport } from './container.ts'
 
 export interface LogAnswer {
   readonly code: number

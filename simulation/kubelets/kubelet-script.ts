@@ -1,4 +1,4 @@
-import type { SimulatedTaint } from '../cloud/cloud-state.js'
+import type { SimulatedTaint } from '../cloud/cloud-state.ts'
 
 /** Scripted misbehavior of one machine's kubelet. Tests can change it at any time. */
 export interface KubeletScript {

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
-import type { SimulatedMachine, SimulatedOffering } from '../cloud/cloud-state.js'
-import { hasStatus, type KubeApi } from '../kube-api.js'
-import { type KubeletScript, NO_ODDITIES } from './kubelet-script.js'
-import type { NodeCache } from './node-cache.js'
-import { renewLease } from './node-lease.js'
+import type { SimulatedMachine, SimulatedOffering } from '../cloud/cloud-state.ts'
+import { hasStatus, type KubeApi } from '../kube-api.ts'
+import { type KubeletScript, NO_ODDITIES } from './kubelet-script.ts'
+import type { NodeCache } from './node-cache.ts'
+import { renewLease } from './node-lease.ts'
 import {
   type NodeObject,
   type NodeReport,
@@ -12,9 +12,9 @@ import {
   readyOf,
   readyPatch,
   statusPatch,
-} from './node-object.js'
-import { RetryLoop } from './retry-loop.js'
-import { ensureStaticPods } from './static-pods.js'
+} from './node-object.ts'
+import { RetryLoop } from './retry-loop.ts'
+import { ensureStaticPods } from './static-pods.ts'
 
 /** Data and functions that the kubelets of all machines share. */
 export interface KubeletWorld {

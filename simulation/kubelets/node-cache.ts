@@ -1,5 +1,5 @@
-import { Changes } from '../changes.js'
-import type { NodeObject } from './node-object.js'
+import { Changes } from '../changes.ts'
+import type { NodeObject } from './node-object.ts'
 
 /** Caches the newest known version of each Node, from watch events and from the kubelets' own writes. */
 export class NodeCache {

@@ -1,4 +1,4 @@
-import { hasStatus, type KubeApi } from '../kube-api.js'
+import { hasStatus, type KubeApi } from '../kube-api.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
 const LEASE_SECONDS = 40

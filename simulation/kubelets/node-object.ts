@@ -1,6 +1,6 @@
-import type { SimulatedMachine, SimulatedOffering, SimulatedTaint } from '../cloud/cloud-state.js'
-import type { KubeObject } from '../kube-api.js'
-import { canonicalQuantity } from '../kubernetes/objects/quantity.js'
+import type { SimulatedMachine, SimulatedOffering, SimulatedTaint } from '../cloud/cloud-state.ts'
+import type { KubeObject } from '../kube-api.ts'
+import { canonicalQuantity } from '../kubernetes/objects/quantity.ts'
 
 export interface NodeObject extends KubeObject {
   readonly spec: {

@@ -1,6 +1,6 @@
-import type { SimulatedMachine } from '../cloud/cloud-state.js'
-import type { KubeObject } from '../kube-api.js'
-import type { ContainerReport } from './container.js'
+import type { SimulatedMachine } from '../cloud/cloud-state.ts'
+import type { KubeObject } from '../kube-api.ts'
+import type { ContainerReport } from './container.ts'
 
 export interface PodObject extends KubeObject {
   readonly spec: {

@@ -1,7 +1,7 @@
-import type { SimulatedMachine } from '../cloud/cloud-state.js'
-import { hasStatus, type KubeApi } from '../kube-api.js'
-import { Container } from './container.js'
-import type { KubeletScript } from './kubelet-script.js'
+import type { SimulatedMachine } from '../cloud/cloud-state.ts'
+import { hasStatus, type KubeApi } from '../kube-api.ts'
+import { Container } from './container.ts'
+import type { KubeletScript } from './kubelet-script.ts'
 import {
   appOf,
   creatingPatch,
@@ -18,9 +18,9 @@ import {
   type Readiness,
   runningPatch,
   startMsOf,
-} from './pod-object.js'
-import { RetryLoop } from './retry-loop.js'
-import { endedStatus, isTestPod, reportOf } from './test-pod.js'
+} from './pod-object.ts'
+import { RetryLoop } from './retry-loop.ts'
+import { endedStatus, isTestPod, reportOf } from './test-pod.ts'
 
 const LONGEST_TIMER_MS = 2 ** 31 - 2
 

@@ -1,5 +1,5 @@
-import type { SimulatedMachine } from '../cloud/cloud-state.js'
-import { hasStatus, type KubeApi } from '../kube-api.js'
+import type { SimulatedMachine } from '../cloud/cloud-state.ts'
+import { hasStatus, type KubeApi } from '../kube-api.ts'
 
 const NAMESPACE = 'kube-system'
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`

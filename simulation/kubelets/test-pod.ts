@@ -1,5 +1,5 @@
 // What a kubelet reports for the program recipes/test-pod.sh. test/recipes/test-pod.test.ts runs the real one.
-import type { PodObject } from './pod-object.js'
+import type { PodObject } from './pod-object.ts'
 
 /** What an overlay network breaks if a firewall blocks its port. Source: `npm run bench -- bad-changes`. */
 export const BLOCKED_OVERLAY: readonly string[] = ['dns', 'pod', 'mtu']

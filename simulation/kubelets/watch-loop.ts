@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hasStatus, type KubeApi, type KubeObject } from '../kube-api.js'
+import { hasStatus, type KubeApi, type KubeObject } from '../kube-api.ts'
 
 export interface WatchHandlers<T> {
   /** Receives all objects at the start, and again whenever the watch may have missed events. */

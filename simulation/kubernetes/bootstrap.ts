@@ -1,6 +1,6 @@
-import type { JsonObject } from './objects/api-object.js'
-import type { Registry } from './objects/registry.js'
-import { resourceOfKind } from './objects/resources.js'
+import type { JsonObject } from './objects/api-object.ts'
+import type { Registry } from './objects/registry.ts'
+import { resourceOfKind } from './objects/resources.ts'
 
 const RBAC = 'rbac.authorization.k8s.io/v1'
 

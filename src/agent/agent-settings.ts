@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Problem } from '../core/model/problem.js'
-import type { NodeAccess } from './own-node.js'
+import type { Problem } from '../core/model/problem.ts'
+import type { NodeAccess } from './own-node.ts'
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type MarkedNotice, NOTICE_CONDITION, NOTICE_MARK, type Notice } from '../core/model/notice.js'
-import { fieldsIn, send } from './send.js'
+import { type MarkedNotice, NOTICE_CONDITION, NOTICE_MARK, type Notice } from '../core/model/notice.ts'
+import { fieldsIn, send } from './send.ts'
 
 const REQUEST_MS = 10_000
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { mayApprove, takesNodeDown } from '../core/model/notice.js'
-import type { NoticeSource } from '../ports/notice-source.js'
-import { type NodeAccess, reportOnNode } from './own-node.js'
+import { mayApprove, takesNodeDown } from '../core/model/notice.ts'
+import type { NoticeSource } from '../ports/notice-source.ts'
+import { type NodeAccess, reportOnNode } from './own-node.ts'
 
 /** Microsoft recommends one request a second. */
 const POLL_MS = 1_000

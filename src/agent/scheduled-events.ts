@@ -1,6 +1,6 @@
-import { LEAD_SECONDS, MOST_NOTICES, NOTICE_WORD, type Notice, takesNodeDown } from '../core/model/notice.js'
-import type { NoticeSource } from '../ports/notice-source.js'
-import { fieldsIn, send } from './send.js'
+import { LEAD_SECONDS, MOST_NOTICES, NOTICE_WORD, type Notice, takesNodeDown } from '../core/model/notice.ts'
+import type { NoticeSource } from '../ports/notice-source.ts'
+import { fieldsIn, send } from './send.ts'
 
 /** The first request switches the service on, which can take two minutes. */
 const FIRST_READ_MS = 150_000

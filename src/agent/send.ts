@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { withDeadline } from '../ports/deadline.js'
+import { withDeadline } from '../ports/deadline.ts'
 
 // An `import` would also load the WebSocket client that `node:http` exports, which needs much memory.
 const http = process.getBuiltinModule('node:http')

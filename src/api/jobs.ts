@@ -1,5 +1,5 @@
-import type { BatchJob } from '../core/model/batch.js'
-import type { RolloutSpec, Target } from '../core/model/spec.js'
+import type { BatchJob } from '../core/model/batch.ts'
+import type { RolloutSpec, Target } from '../core/model/spec.ts'
 
 /** Identifies a rollout. `workflowId` and `firstRunId` stay the same after a continue-as-new or a workflow reset. */
 export interface RolloutId {

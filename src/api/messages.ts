@@ -1,8 +1,8 @@
 import { defineSearchAttributeKey } from '@temporalio/common'
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow'
-import type { Admission } from '../core/admission/rule.js'
-import type { Progress, ProgressRequest } from '../core/model/progress.js'
-import type { PlanReport } from './activities.js'
+import type { Admission } from '../core/admission/rule.ts'
+import type { Progress, ProgressRequest } from '../core/model/progress.ts'
+import type { PlanReport } from './activities.ts'
 
 export interface CancelRequest {
   /** If true, the rollout restores nodes that it has not stopped yet. If false, it finishes all nodes in progress. */

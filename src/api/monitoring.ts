@@ -1,8 +1,8 @@
 import { defineQuery } from '@temporalio/workflow'
-import type { Progress } from '../core/model/progress.js'
-import type { Notification } from '../core/monitoring/notification.js'
-import type { Timing } from '../core/monitoring/timing.js'
-import type { OfGeneration } from './generation.js'
+import type { Progress } from '../core/model/progress.ts'
+import type { Notification } from '../core/monitoring/notification.ts'
+import type { Timing } from '../core/monitoring/timing.ts'
+import type { OfGeneration } from './generation.ts'
 
 export const NOTIFICATION_WORKFLOW = 'sendNotification'
 

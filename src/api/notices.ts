@@ -1,8 +1,8 @@
-import type { Returning } from '../core/drain/returning.js'
-import type { Notice } from '../core/model/notice.js'
-import type { DrainPolicy, Limits, Target } from '../core/model/spec.js'
-import type { Subscription } from '../core/model/subscription.js'
-import type { NoticeWork } from '../core/notices/notice-state.js'
+import type { Returning } from '../core/drain/returning.ts'
+import type { Notice } from '../core/model/notice.ts'
+import type { DrainPolicy, Limits, Target } from '../core/model/spec.ts'
+import type { Subscription } from '../core/model/subscription.ts'
+import type { NoticeWork } from '../core/notices/notice-state.ts'
 
 /** How a worker treats the notices of one cluster (docs/reference/notices.md). */
 export interface NoticeSettings {

@@ -1,6 +1,6 @@
-import type { ChangedHost } from '../core/model/changed-host.js'
-import type { Effect, SamePackages } from '../core/tasks/effect.js'
-import type { NodeJob, WithSpec } from './jobs.js'
+import type { ChangedHost } from '../core/model/changed-host.ts'
+import type { Effect, SamePackages } from '../core/tasks/effect.ts'
+import type { NodeJob, WithSpec } from './jobs.ts'
 
 export type TaskJob = NodeJob & WithSpec
 

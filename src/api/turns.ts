@@ -1,6 +1,6 @@
-import type { Batch, RunningNode } from '../core/model/batch.js'
-import type { RolloutSpec } from '../core/model/spec.js'
-import type { Disturbance, WorkloadNews } from '../core/workloads/ledger.js'
+import type { Batch, RunningNode } from '../core/model/batch.ts'
+import type { RolloutSpec } from '../core/model/spec.ts'
+import type { Disturbance, WorkloadNews } from '../core/workloads/ledger.ts'
 
 export interface TurnJob {
   readonly spec: RolloutSpec

@@ -1,10 +1,10 @@
-import type { BatchNode } from '../core/model/batch.js'
-import type { NodeRecord } from '../core/model/node.js'
-import type { Offer, VerifiedOffer } from '../core/model/offer.js'
-import type { PoolSettings } from '../core/model/pool.js'
-import type { Limits, RolloutSpec } from '../core/model/spec.js'
-import type { NodeTest, TestPodSettings } from '../core/model/test-pod.js'
-import type { NodeJob } from './jobs.js'
+import type { BatchNode } from '../core/model/batch.ts'
+import type { NodeRecord } from '../core/model/node.ts'
+import type { Offer, VerifiedOffer } from '../core/model/offer.ts'
+import type { PoolSettings } from '../core/model/pool.ts'
+import type { Limits, RolloutSpec } from '../core/model/spec.ts'
+import type { NodeTest, TestPodSettings } from '../core/model/test-pod.ts'
+import type { NodeJob } from './jobs.ts'
 
 export interface VerifyJob extends NodeJob, Pick<RolloutSpec, 'workloads'> {
   readonly limits: Limits

@@ -1,5 +1,5 @@
-import type { PlanReport } from './activities.js'
-import type { SteeringPlan } from './steering.js'
+import type { PlanReport } from './activities.ts'
+import type { SteeringPlan } from './steering.ts'
 
 export function withSteering(plan: PlanReport, added: SteeringPlan | null): PlanReport {
   if (added === null) return plan

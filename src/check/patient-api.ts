@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KubernetesAccess } from '../core/model/spec.js'
-import { unlessAborted } from '../ports/deadline.js'
-import { isTemporary } from '../ports/errors.js'
-import { KubernetesApi } from '../providers/kubernetes/client/api.js'
-import type { Answer, Call } from '../providers/kubernetes/client/call.js'
-import type { Credentials } from '../providers/kubernetes/kubeconfig/credentials.js'
+import type { KubernetesAccess } from '../core/model/spec.ts'
+import { unlessAborted } from '../ports/deadline.ts'
+import { isTemporary } from '../ports/errors.ts'
+import { KubernetesApi } from '../providers/kubernetes/client/api.ts'
+import type { Answer, Call } from '../providers/kubernetes/client/call.ts'
+import type { Credentials } from '../providers/kubernetes/kubeconfig/credentials.ts'
 
 /** As in kubectl. */
 const MOST_RETRIES = 10

@@ -1,6 +1,6 @@
-import type { Resource } from '../core/check/report.js'
-import type { Cluster } from '../ports/cluster.js'
-import { unlessForbidden } from '../ports/errors.js'
+import type { Resource } from '../core/check/report.ts'
+import type { Cluster } from '../ports/cluster.ts'
+import { unlessForbidden } from '../ports/errors.ts'
 
 /** Notes what the user may not read. */
 export class Rights {

@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
-import { NoderollError } from '../client/noderoll-error.js'
-import { byOption, type GlobalOptions, recordedName } from './input/options.js'
-import { readReason } from './input/reason.js'
-import { addClusterArgument, clusterAndValue, readSubject, subjectOf } from './input/spec-argument.js'
-import { acceptText } from './output/change-text.js'
-import { connectedToCluster } from './session/connected-to-cluster.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { byOption, type GlobalOptions, recordedName } from './input/options.ts'
+import { readReason } from './input/reason.ts'
+import { addClusterArgument, clusterAndValue, readSubject, subjectOf } from './input/spec-argument.ts'
+import { acceptText } from './output/change-text.ts'
+import { connectedToCluster } from './session/connected-to-cluster.ts'
 
 interface AcceptOptions extends GlobalOptions {
   readonly reason: string

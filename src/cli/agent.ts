@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { type AgentOptions, agentSettings } from '../agent/agent-settings.js'
-import type { AgentLog } from '../agent/run-agent.js'
-import { printableJson } from '../core/text/printable.js'
-import { invalidSettings } from './session/connected.js'
+import { type AgentOptions, agentSettings } from '../agent/agent-settings.ts'
+import type { AgentLog } from '../agent/run-agent.ts'
+import { printableJson } from '../core/text/printable.ts'
+import { invalidSettings } from './session/connected.ts'
 
 /** Keeps the heap small and the compilers off. Without this, some thousand polls double the agent's memory. */
 const SMALL_MEMORY = '--optimize-for-size --semi-space-growth-factor=1 --no-opt --no-maglev --no-sparkplug'
@@ -19,8 +19,8 @@ export function addAgent(program: Command): void {
       if (problems.length > 0) throw invalidSettings(problems)
       const { setFlagsFromString } = await import('node:v8')
       setFlagsFromString(SMALL_MEMORY)
-      const { runAgent } = await import('../agent/run-agent.js')
-      const { scheduledEvents } = await import('../agent/scheduled-events.js')
+      const { runAgent } = await import('../agent/run-agent.ts')
+      const { scheduledEvents } = await import('../agent/scheduled-events.ts')
       const stopped = new AbortController()
       for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stopped.abort())
       const log: AgentLog = (level, message, fields) => {

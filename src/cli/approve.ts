@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
-import { NoderollError } from '../client/noderoll-error.js'
-import type { RolloutHandle } from '../client/rollout-handle.js'
-import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
-import { addClusterArgument, type FileOption, readAnySubject } from './input/spec-argument.js'
-import { connected } from './session/connected.js'
-import { ownRollout } from './session/own-rollout.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import type { RolloutHandle } from '../client/rollout-handle.ts'
+import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.ts'
+import { addClusterArgument, type FileOption, readAnySubject } from './input/spec-argument.ts'
+import { connected } from './session/connected.ts'
+import { ownRollout } from './session/own-rollout.ts'
 
 /** The id of a stage, such as `worker/2/5f3a9c1e`. */
 const STAGE_ID = /\/\d+\/[\da-f]+$/

@@ -1,20 +1,20 @@
 import { type Command, Option } from 'commander'
-import { checkCluster } from '../client/check-cluster.js'
-import { useOwnLogin } from '../local/own-login.js'
-import { moveOptions, type SelectionOptions } from './input/drain-options.js'
+import { checkCluster } from '../client/check-cluster.ts'
+import { useOwnLogin } from '../local/own-login.ts'
+import { moveOptions, type SelectionOptions } from './input/drain-options.ts'
 import {
   addImpersonation,
   type ImpersonationOptions,
   impersonationIn,
   impersonationWords,
-} from './input/impersonation.js'
-import { names } from './input/job-options.js'
-import { kubectlOptions } from './input/kubectl-options.js'
-import type { GlobalOptions } from './input/options.js'
-import type { PlanViewOptions } from './input/plan-options.js'
-import { checkText } from './output/check-text.js'
-import { EXIT } from './output/exit-codes.js'
-import { createOutput } from './output/output.js'
+} from './input/impersonation.ts'
+import { names } from './input/job-options.ts'
+import { kubectlOptions } from './input/kubectl-options.ts'
+import type { GlobalOptions } from './input/options.ts'
+import type { PlanViewOptions } from './input/plan-options.ts'
+import { checkText } from './output/check-text.ts'
+import { EXIT } from './output/exit-codes.ts'
+import { createOutput } from './output/output.ts'
 
 interface CheckFlags extends GlobalOptions, PlanViewOptions, SelectionOptions, ImpersonationOptions {
   readonly kubeconfig?: string

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
-import { NoderollError } from '../client/noderoll-error.js'
-import { BUILT_IN_NAMES } from '../core/program/built-in-drivers.js'
-import type { SurveyOptions } from '../local/init/survey.js'
-import type { GlobalOptions } from './input/options.js'
-import { initText } from './output/init-text.js'
-import { DEFAULT_SPEC } from './output/known-spec.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { BUILT_IN_NAMES } from '../core/program/built-in-drivers.ts'
+import type { SurveyOptions } from '../local/init/survey.ts'
+import type { GlobalOptions } from './input/options.ts'
+import { initText } from './output/init-text.ts'
+import { DEFAULT_SPEC } from './output/known-spec.ts'
 
 interface InitOptions extends GlobalOptions, SurveyOptions {
   readonly file: string
@@ -47,10 +47,10 @@ async function init({ file, force, kubeconfig, ...options }: InitOptions): Promi
     throw new NoderollError('usage', `${file} already exists; choose another name with --file, or add --force`)
   }
   const [{ surveyCluster }, { specText }, { dueWarnings }, { createOutput }] = await Promise.all([
-    import('../local/init/survey.js'),
-    import('../local/init/spec-text.js'),
-    import('../local/init/due-machines.js'),
-    import('./output/output.js'),
+    import('../local/init/survey.ts'),
+    import('../local/init/spec-text.ts'),
+    import('../local/init/due-machines.ts'),
+    import('./output/output.ts'),
   ])
   const output = createOutput(options.output)
   const survey = await surveyCluster({ ...options, kubeconfig: kubeconfig && resolve(kubeconfig) })

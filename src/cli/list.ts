@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { parseLimit } from './input/job-options.js'
-import type { GlobalOptions } from './input/options.js'
-import { listText } from './output/list-text.js'
-import { connected } from './session/connected.js'
+import { parseLimit } from './input/job-options.ts'
+import type { GlobalOptions } from './input/options.ts'
+import { listText } from './output/list-text.ts'
+import { connected } from './session/connected.ts'
 
 export function addList(program: Command): void {
   program
@@ -13,7 +13,7 @@ export function addList(program: Command): void {
     .action(async (cluster: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions & { readonly limit?: number }>()
       await connected(options, async (session) => {
-        const { interruptionOf } = await import('./session/open-rollout.js')
+        const { interruptionOf } = await import('./session/open-rollout.ts')
         const rollouts = await session.noderoll.listRollouts({ cluster, limit: options.limit })
         const listed = rollouts.map(async (one) => {
           const interruption = one.outcome === 'running' && (await interruptionOf(session, one.workflowId))

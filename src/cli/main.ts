@@ -1,9 +1,9 @@
 import { basename } from 'node:path'
-import { withPlainSwitches } from './input/drain-options.js'
-import { withCommandFirst } from './input/guesses.js'
-import { spellCommands } from './output/own-name.js'
-import { createProgram } from './program.js'
-import { runProgram } from './run-program.js'
+import { withPlainSwitches } from './input/drain-options.ts'
+import { withCommandFirst } from './input/guesses.ts'
+import { spellCommands } from './output/own-name.ts'
+import { createProgram } from './program.ts'
+import { runProgram } from './run-program.ts'
 
 // kubectl finds its plugins by this name. krew installs no command `noderoll`.
 if (basename(process.env.NODEROLL_STARTED_AS ?? process.argv[1] ?? '') === 'kubectl-noderoll')

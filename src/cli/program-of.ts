@@ -1,13 +1,13 @@
 import { Command, Help } from 'commander'
-import { trustSystemCas } from '../http/system-cas.js'
-import { examplesOf } from './input/examples.js'
-import { insteadOf } from './input/guesses.js'
-import { addGlobalOptions } from './input/options.js'
-import { LAST_HELP } from './output/exit-codes.js'
-import type { KnownSpec } from './output/known-spec.js'
-import { foldLines, terminalWidth } from './output/layout.js'
-import { helpWithCommandsFirst } from './output/main-help.js'
-import { withOwnName } from './output/own-name.js'
+import { trustSystemCas } from '../http/system-cas.ts'
+import { examplesOf } from './input/examples.ts'
+import { insteadOf } from './input/guesses.ts'
+import { addGlobalOptions } from './input/options.ts'
+import { LAST_HELP } from './output/exit-codes.ts'
+import type { KnownSpec } from './output/known-spec.ts'
+import { foldLines, terminalWidth } from './output/layout.ts'
+import { helpWithCommandsFirst } from './output/main-help.ts'
+import { withOwnName } from './output/own-name.ts'
 
 /** The headings of `--help`, with their commands. */
 export type CommandGroups = Readonly<Record<string, readonly ((program: Command) => void)[]>>

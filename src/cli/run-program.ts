@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander'
-import { EXIT } from './output/exit-codes.js'
-import { KnownSpec } from './output/known-spec.js'
-import { exitCodeOf, sayError } from './output/say-error.js'
+import { EXIT } from './output/exit-codes.ts'
+import { KnownSpec } from './output/known-spec.ts'
+import { exitCodeOf, sayError } from './output/say-error.ts'
 
 /** Runs one command, prints its error, and ends the process. */
 export async function runProgram(

@@ -1,16 +1,16 @@
 import { type Command, Option } from 'commander'
-import type { CommandContext } from '../local/own-rights.js'
-import type { RolloutRequest } from '../spec/schema.js'
-import { addJobOptions, type JobOptions, readJob } from './input/job-options.js'
-import { byOption, requireAllOption } from './input/options.js'
-import { strictOption, verboseOption } from './input/plan-options.js'
-import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
-import type { ExitCode } from './output/exit-codes.js'
-import { sayFirstLine } from './output/first-line.js'
-import { connectedLocally } from './session/connected.js'
-import type { LocalSession } from './session/local-session.js'
-import type { RecordOptions } from './session/run-record.js'
-import type { RunOptions } from './session/run-rollout.js'
+import type { CommandContext } from '../local/own-rights.ts'
+import type { RolloutRequest } from '../spec/schema.ts'
+import { addJobOptions, type JobOptions, readJob } from './input/job-options.ts'
+import { byOption, requireAllOption } from './input/options.ts'
+import { strictOption, verboseOption } from './input/plan-options.ts'
+import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.ts'
+import type { ExitCode } from './output/exit-codes.ts'
+import { sayFirstLine } from './output/first-line.ts'
+import { connectedLocally } from './session/connected.ts'
+import type { LocalSession } from './session/local-session.ts'
+import type { RecordOptions } from './session/run-record.ts'
+import type { RunOptions } from './session/run-rollout.ts'
 
 const ABOUT = `
 This command needs no worker and no Temporal server, and uses your own rights.
@@ -42,18 +42,18 @@ export function addRun(program: Command): void {
     .action(async (spec: string | undefined) => {
       const options = command.optsWithGlobals<RunOptions & RecordOptions & JobOptions & FileOption>()
       const path = specPathOf(spec, options)
-      if (options.report) (await import('./report/files.js')).checkReportPaths(options.report, path)
+      if (options.report) (await import('./report/files.ts')).checkReportPaths(options.report, path)
       process.exitCode = await run(await readJob(path, options), options)
     })
 }
 
 export async function run(request: RolloutRequest, options: RunOptions & RecordOptions): Promise<ExitCode> {
   sayFirstLine(request, options.output)
-  const { runRollout } = await import('./session/run-rollout.js')
-  const { RunRecord } = await import('./session/run-record.js')
-  const { explainingFailure } = await import('./session/explain-failure.js')
-  const { EarlyPlan } = await import('./session/early-plan.js')
-  const { DrainQueue } = await import('./session/drain-queue.js')
+  const { runRollout } = await import('./session/run-rollout.ts')
+  const { RunRecord } = await import('./session/run-record.ts')
+  const { explainingFailure } = await import('./session/explain-failure.ts')
+  const { EarlyPlan } = await import('./session/early-plan.ts')
+  const { DrainQueue } = await import('./session/drain-queue.ts')
   const [record, early, queue] = [new RunRecord(request, options), new EarlyPlan(), new DrainQueue(request, options)]
   const roll = (local: LocalSession): Promise<ExitCode> =>
     record.during(local, (session) =>

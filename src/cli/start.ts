@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { NoderollError } from '../client/noderoll-error.js'
-import type { Beginning, RolloutHandle } from '../client/rollout-handle.js'
-import { webUiPage } from '../client/web-ui.js'
-import { addJobOptions, addSelectionOptions, type JobOptions, readJob } from './input/job-options.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import type { Beginning, RolloutHandle } from '../client/rollout-handle.ts'
+import { webUiPage } from '../client/web-ui.ts'
+import { addJobOptions, addSelectionOptions, type JobOptions, readJob } from './input/job-options.ts'
 import {
   byOption,
   type EndOptions,
@@ -10,18 +10,18 @@ import {
   recordedName,
   requireAllOption,
   workflowIdOption,
-} from './input/options.js'
-import { strictOption, verboseOption } from './input/plan-options.js'
-import { sameCommand } from './input/repeated-options.js'
-import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
-import { EXIT, type ExitCode } from './output/exit-codes.js'
-import type { Output } from './output/output.js'
-import { resultText } from './output/result-text.js'
-import { sayError } from './output/say-error.js'
-import { run, yesOption } from './run.js'
-import type { PlanCheckOptions } from './session/check-plan.js'
-import { connectedToWorkers, isLocal, lacksServer } from './session/connected.js'
-import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.js'
+} from './input/options.ts'
+import { strictOption, verboseOption } from './input/plan-options.ts'
+import { sameCommand } from './input/repeated-options.ts'
+import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.ts'
+import { EXIT, type ExitCode } from './output/exit-codes.ts'
+import type { Output } from './output/output.ts'
+import { resultText } from './output/result-text.ts'
+import { sayError } from './output/say-error.ts'
+import { run, yesOption } from './run.ts'
+import type { PlanCheckOptions } from './session/check-plan.ts'
+import { connectedToWorkers, isLocal, lacksServer } from './session/connected.ts'
+import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.ts'
 
 const SPEC = `
 Example of a spec (for all fields, see docs/reference/spec.md):
@@ -76,9 +76,9 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
   return connectedToWorkers(options, async (session) => {
     const { noderoll, settings, output } = session
     const by = recordedName(options)
-    const code = await (await import('./session/check-plan.js')).checkPlan(request, options, session)
+    const code = await (await import('./session/check-plan.ts')).checkPlan(request, options, session)
     if (code !== EXIT.done) return code
-    const { checkRollout } = await import('../client/check-request.js')
+    const { checkRollout } = await import('../client/check-request.ts')
     const rollout = await noderoll.startRollout(request, {
       ...(by === null ? {} : { by }),
       specFile: output.knownSpec.path,

@@ -1,16 +1,16 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import type { ClusterStatus } from '../api/activities.js'
-import type { TargetRequest } from '../client/check-request.js'
-import { addKubeconfigOptions } from './input/kubeconfig-target.js'
-import type { GlobalOptions } from './input/options.js'
-import type { FileOption } from './input/spec-argument.js'
-import { addClusterArgument, readAnySubject } from './input/spec-argument.js'
-import { readTarget, useDefaultSpecOf } from './input/spec-file.js'
-import { drainStatusText } from './output/drain-status-text.js'
-import { DEFAULT_SPEC } from './output/known-spec.js'
-import type { Output } from './output/output.js'
-import { statusText } from './output/status-text.js'
-import { connectedToCluster } from './session/connected-to-cluster.js'
+import type { ClusterStatus } from '../api/activities.ts'
+import type { TargetRequest } from '../client/check-request.ts'
+import { addKubeconfigOptions } from './input/kubeconfig-target.ts'
+import type { GlobalOptions } from './input/options.ts'
+import type { FileOption } from './input/spec-argument.ts'
+import { addClusterArgument, readAnySubject } from './input/spec-argument.ts'
+import { readTarget, useDefaultSpecOf } from './input/spec-file.ts'
+import { drainStatusText } from './output/drain-status-text.ts'
+import { DEFAULT_SPEC } from './output/known-spec.ts'
+import type { Output } from './output/output.ts'
+import { statusText } from './output/status-text.ts'
+import { connectedToCluster } from './session/connected-to-cluster.ts'
 
 interface StatusOptions extends GlobalOptions, FileOption {
   readonly page: number
@@ -40,7 +40,7 @@ export function addStatus(program: Command): void {
       if (await showsDirectly(asked, options, show)) return
       await connectedToCluster(asked, options, async (session, target) => {
         const { noderoll, output } = session
-        const { holderNow } = await import('./session/open-rollout.js')
+        const { holderNow } = await import('./session/open-rollout.ts')
         const status = await noderoll.clusterStatus(target, options.page)
         show({ ...status, ...(await holderNow(session, status)) }, output)
       })
@@ -54,9 +54,9 @@ async function showsDirectly(
   show: (status: ClusterStatus, output: Output) => void,
 ): Promise<boolean> {
   const [{ answeredWithoutServer }, { storedTarget }, { stateFolder }] = await Promise.all([
-    import('./session/without-server.js'),
-    import('../local/stored-target.js'),
-    import('../local/state-folder.js'),
+    import('./session/without-server.ts'),
+    import('../local/stored-target.ts'),
+    import('../local/state-folder.ts'),
   ])
   const ofName = async (name: string): Promise<TargetRequest | null> =>
     storedTarget(stateFolder(process.env), name) ??

@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
-import { NoderollError } from '../client/noderoll-error.js'
-import { sayProblems } from '../spec/say-problems.js'
-import { addJobOptions, type JobOptions, mustNameOneJob, withOptions } from './input/job-options.js'
-import type { GlobalOptions } from './input/options.js'
-import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { sayProblems } from '../spec/say-problems.ts'
+import { addJobOptions, type JobOptions, mustNameOneJob, withOptions } from './input/job-options.ts'
+import type { GlobalOptions } from './input/options.ts'
+import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.ts'
 
 export function addValidate(program: Command): void {
   addJobOptions(addSpecArgument(program.command('validate')))
@@ -11,10 +11,10 @@ export function addValidate(program: Command): void {
     .action(async (spec: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<GlobalOptions & FileOption & JobOptions>()
       mustNameOneJob(options)
-      const { parseStrictRollout } = await import('../client/strict-spec.js')
-      const { withLines } = await import('../files/read-document.js')
-      const { orderWarnings, readSpecDocument } = await import('./input/spec-document.js')
-      const output = (await import('./output/output.js')).createOutput(options.output)
+      const { parseStrictRollout } = await import('../client/strict-spec.ts')
+      const { withLines } = await import('../files/read-document.ts')
+      const { orderWarnings, readSpecDocument } = await import('./input/spec-document.ts')
+      const output = (await import('./output/output.ts')).createOutput(options.output)
       const document = await readSpecDocument(specPathOf(spec, options))
       const request = withOptions(document.value, options)
       const parsed = withLines(parseStrictRollout(request), document)

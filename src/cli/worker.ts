@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import type { GlobalOptions } from './input/options.js'
-import { invalidSettings, sourcesOf } from './session/connected.js'
+import type { GlobalOptions } from './input/options.ts'
+import { invalidSettings, sourcesOf } from './session/connected.ts'
 
 interface WorkerOptions extends GlobalOptions {
   readonly writeBundle?: string
@@ -18,14 +18,14 @@ export function addWorker(program: Command): void {
     .action(async (_, command: Command) => {
       const options = command.optsWithGlobals<WorkerOptions>()
       if (options.writeBundle !== undefined) {
-        const { writeBundle } = await import('../worker/bundle.js')
+        const { writeBundle } = await import('../worker/bundle.ts')
         return writeBundle(options.writeBundle)
       }
-      const { workerConfig } = await import('../worker/config.js')
+      const { workerConfig } = await import('../worker/config.ts')
       const config = workerConfig({ ...sourcesOf(options), options })
       if (!config.ok) throw invalidSettings(config.problems)
       for (const note of config.value.connection.notes) process.stderr.write(`noderoll: ${note}\n`)
-      const { runWorker } = await import('../worker/run.js')
+      const { runWorker } = await import('../worker/run.ts')
       return runWorker(config.value)
     })
 }

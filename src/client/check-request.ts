@@ -1,13 +1,13 @@
-import type { RolloutSpec } from '../core/model/spec.js'
-import { type Document, withLines } from '../files/read-document.js'
-import { type AcceptRequest, parseAcceptance } from '../spec/acceptance.js'
-import { withOnlyNodes } from '../spec/drain-nodes.js'
-import { parseNewRollout } from '../spec/new-rollout.js'
-import { parseRollout, parseTarget } from '../spec/parse.js'
-import type { Parsed } from '../spec/read.js'
-import { sayProblems } from '../spec/say-problems.js'
-import type { DrainRequest, RolloutRequest } from '../spec/schema.js'
-import { NoderollError } from './noderoll-error.js'
+import type { RolloutSpec } from '../core/model/spec.ts'
+import { type Document, withLines } from '../files/read-document.ts'
+import { type AcceptRequest, parseAcceptance } from '../spec/acceptance.ts'
+import { withOnlyNodes } from '../spec/drain-nodes.ts'
+import { parseNewRollout } from '../spec/new-rollout.ts'
+import { parseRollout, parseTarget } from '../spec/parse.ts'
+import type { Parsed } from '../spec/read.ts'
+import { sayProblems } from '../spec/say-problems.ts'
+import type { DrainRequest, RolloutRequest } from '../spec/schema.ts'
+import { NoderollError } from './noderoll-error.ts'
 
 export { withOnlyNodes }
 

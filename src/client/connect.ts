@@ -1,12 +1,12 @@
 import { Client, Connection } from '@temporalio/client'
 import type { PayloadCodec } from '@temporalio/common'
-import type { ConnectionSettings } from './connection-settings.js'
-import { NoderollError } from './noderoll-error.js'
-import { retriesUntilClosed } from './retries.js'
-import { accessDenied } from './service-error.js'
-import { clientOptions, type Route, routeToTemporal } from './temporal-route.js'
-import { tolerantClient } from './tolerant-client.js'
-import { whyUnreachable } from './why-unreachable.js'
+import type { ConnectionSettings } from './connection-settings.ts'
+import { NoderollError } from './noderoll-error.ts'
+import { retriesUntilClosed } from './retries.ts'
+import { accessDenied } from './service-error.ts'
+import { clientOptions, type Route, routeToTemporal } from './temporal-route.ts'
+import { tolerantClient } from './tolerant-client.ts'
+import { whyUnreachable } from './why-unreachable.ts'
 
 const CONNECT_MS = 5_000
 const WITHOUT_ADDRESS =

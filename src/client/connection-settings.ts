@@ -1,10 +1,10 @@
 import type { NativeConnectionOptions } from '@temporalio/worker'
-import type { Problem } from '../core/model/problem.js'
-import type { Parsed } from '../spec/read.js'
-import { readEnvconfig } from './envconfig-layers.js'
-import { type ClientConfigTLS, defined, firstOf, type Layer, type Setting, type Variables } from './setting.js'
-import { connectionOptionsOf } from './temporal-profile.js'
-import { readEnvironment } from './temporal-yaml.js'
+import type { Problem } from '../core/model/problem.ts'
+import type { Parsed } from '../spec/read.ts'
+import { readEnvconfig } from './envconfig-layers.ts'
+import { type ClientConfigTLS, defined, firstOf, type Layer, type Setting, type Variables } from './setting.ts'
+import { connectionOptionsOf } from './temporal-profile.ts'
+import { readEnvironment } from './temporal-yaml.ts'
 
 /** The connection options from the command line. */
 export interface ConnectionOptions {

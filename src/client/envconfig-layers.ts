@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
-import type { Problem } from '../core/model/problem.js'
-import type { Parsed } from '../spec/read.js'
-import type { Layer, Variables } from './setting.js'
-import { readCodecEndpoint, readProfile } from './temporal-profile.js'
+import type { Problem } from '../core/model/problem.ts'
+import type { Parsed } from '../spec/read.ts'
+import type { Layer, Variables } from './setting.ts'
+import { readCodecEndpoint, readProfile } from './temporal-profile.ts'
 
 /** Unlike a variable, a file can change while a worker runs. */
 const KEY_FILE = 'NODEROLL_TEMPORAL_API_KEY_FILE'

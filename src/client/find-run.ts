@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client'
-import { NoderollError } from './noderoll-error.js'
-import { clusterOf, WORKFLOW } from './running-rollouts.js'
-import { callTemporal } from './temporal-error.js'
+import { NoderollError } from './noderoll-error.ts'
+import { clusterOf, WORKFLOW } from './running-rollouts.ts'
+import { callTemporal } from './temporal-error.ts'
 
 const DEADLINE_MS = 60_000
 

@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client'
 import { defaultPayloadConverter } from '@temporalio/common'
-import { GENERATION } from '../api/generation.js'
-import type { HistoryEvent } from './report/history-log.js'
+import { GENERATION } from '../api/generation.ts'
+import type { HistoryEvent } from './report/history-log.ts'
 
 export interface Run {
   readonly workflowId: string

@@ -1,6 +1,6 @@
 import { type Client, type WorkflowExecutionDescription as Run, WorkflowNotFoundError } from '@temporalio/client'
-import { runsOf } from './list-rollouts.js'
-import { firstRequest, rolloutWorkflowId, WORKFLOW } from './running-rollouts.js'
+import { runsOf } from './list-rollouts.ts'
+import { firstRequest, rolloutWorkflowId, WORKFLOW } from './running-rollouts.ts'
 
 /** A Temporal Schedule appends its time to the workflow id. */
 const SCHEDULED = /^-\d{4}-\d\d-\d\dT[\d:]{8}Z$/

@@ -1,8 +1,8 @@
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
-import type { RolloutResult } from '../api/results.js'
-import { isReplacedByReset } from './newest-run.js'
-import { clusterOf, WORKFLOW } from './running-rollouts.js'
-import { asResult, temporalError } from './temporal-error.js'
+import type { RolloutResult } from '../api/results.ts'
+import { isReplacedByReset } from './newest-run.ts'
+import { clusterOf, WORKFLOW } from './running-rollouts.ts'
+import { asResult, temporalError } from './temporal-error.ts'
 
 const NOTICE = 'nodeNotice'
 const DEFAULT_LIST_LIMIT = 20

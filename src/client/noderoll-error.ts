@@ -1,7 +1,7 @@
-import type { FailureType } from '../api/failures.js'
-import type { RolloutResult } from '../api/results.js'
-import type { Remedy } from '../core/findings/remedy.js'
-import type { Problem } from '../core/model/problem.js'
+import type { FailureType } from '../api/failures.ts'
+import type { RolloutResult } from '../api/results.ts'
+import type { Remedy } from '../core/findings/remedy.ts'
+import type { Problem } from '../core/model/problem.ts'
 
 /**
  * - `usage`: the settings, options or files are not valid.

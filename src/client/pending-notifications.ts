@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client'
-import { NOTIFICATION_WORKFLOW } from '../api/monitoring.js'
+import { NOTIFICATION_WORKFLOW } from '../api/monitoring.ts'
 
 /**
  * Waits for the last notifications of an ended rollout, so that its only worker can stop. Returns false if one has

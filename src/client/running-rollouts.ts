@@ -1,6 +1,6 @@
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
-import { NoderollError } from './noderoll-error.js'
-import { CODE, statusOf, unreachable } from './service-error.js'
+import { NoderollError } from './noderoll-error.ts'
+import { CODE, statusOf, unreachable } from './service-error.ts'
 
 /** noderoll's workflow types. Do not rename them, because users also start them with the Temporal CLI. */
 export const WORKFLOW = {

@@ -1,6 +1,6 @@
 import { isGrpcServiceError } from '@temporalio/client'
 import { NamespaceNotFoundError } from '@temporalio/common'
-import { NoderollError } from './noderoll-error.js'
+import { NoderollError } from './noderoll-error.ts'
 
 /** gRPC status codes. */
 export const CODE = {

@@ -1,12 +1,12 @@
-import { sayChange } from '../core/description/say.js'
-import { goalOf } from '../core/goals/table.js'
-import type { ChangeDescription } from '../core/model/description.js'
-import { hasNoMachines } from '../core/model/node-drain.js'
-import type { PoolSettings, PoolSpec } from '../core/model/pool.js'
-import type { RolloutSpec } from '../core/model/spec.js'
-import { sayLimit } from '../core/pools/budget.js'
-import { sayNames } from '../core/text/lists.js'
-import { inMarkdown } from '../core/text/printable.js'
+import { sayChange } from '../core/description/say.ts'
+import { goalOf } from '../core/goals/table.ts'
+import type { ChangeDescription } from '../core/model/description.ts'
+import { hasNoMachines } from '../core/model/node-drain.ts'
+import type { PoolSettings, PoolSpec } from '../core/model/pool.ts'
+import type { RolloutSpec } from '../core/model/spec.ts'
+import { sayLimit } from '../core/pools/budget.ts'
+import { sayNames } from '../core/text/lists.ts'
+import { inMarkdown } from '../core/text/printable.ts'
 
 const MOST_POOLS = 20
 /** The worker of `noderoll run` ends with its command. */

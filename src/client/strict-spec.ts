@@ -1,12 +1,12 @@
 import type { z } from 'zod'
-import type { RolloutSpec } from '../core/model/spec.js'
-import type { JsonSchema } from '../files/expected.js'
-import { PROVIDERS } from '../providers/table.js'
-import { providerOptions } from '../spec/fields.js'
-import { parseNewRollout } from '../spec/new-rollout.js'
-import { type OptionSchemas, providerProblems } from '../spec/provider-problems.js'
-import type { Parsed } from '../spec/read.js'
-import { type RolloutRequest, rolloutSchema, writtenJsonSchema } from '../spec/schema.js'
+import type { RolloutSpec } from '../core/model/spec.ts'
+import type { JsonSchema } from '../files/expected.ts'
+import { PROVIDERS } from '../providers/table.ts'
+import { providerOptions } from '../spec/fields.ts'
+import { parseNewRollout } from '../spec/new-rollout.ts'
+import { type OptionSchemas, providerProblems } from '../spec/provider-problems.ts'
+import type { Parsed } from '../spec/read.ts'
+import { type RolloutRequest, rolloutSchema, writtenJsonSchema } from '../spec/schema.ts'
 
 type Defined<T> = { [Field in keyof T]: Exclude<T[Field], undefined> }
 type Section<Providers extends OptionSchemas> = {

@@ -5,12 +5,12 @@ import {
   WorkflowUpdateFailedError,
 } from '@temporalio/client'
 import { ApplicationFailure, CancelledFailure, TerminatedFailure } from '@temporalio/common'
-import { failedOf } from '../api/failures.js'
-import type { RolloutResult } from '../api/results.js'
-import { KIND_OF_FAILURE, NoderollError } from './noderoll-error.js'
-import { NEVER_BEGUN } from './picked-up.js'
-import { todaysResult } from './report/older-history.js'
-import { CODE, statusOf, unreachable } from './service-error.js'
+import { failedOf } from '../api/failures.ts'
+import type { RolloutResult } from '../api/results.ts'
+import { KIND_OF_FAILURE, NoderollError } from './noderoll-error.ts'
+import { NEVER_BEGUN } from './picked-up.ts'
+import { todaysResult } from './report/older-history.ts'
+import { CODE, statusOf, unreachable } from './service-error.ts'
 
 /** Data about a Temporal call for its error messages. Example of `what`: `rollout of prod-eu`. */
 export interface Asked {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import type { NativeConnectionOptions } from '@temporalio/worker'
 import { parse } from 'smol-toml'
-import { type ClientConfigProfile, type ClientConfigTLS, defined, type Pem, type Variables } from './setting.js'
+import { type ClientConfigProfile, type ClientConfigTLS, defined, type Pem, type Variables } from './setting.ts'
 
 type PemName = 'client_cert' | 'client_key' | 'server_ca_cert'
 type TlsText = 'server_name' | `${PemName}_${'path' | 'data'}`

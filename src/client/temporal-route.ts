@@ -1,8 +1,8 @@
 import { request } from 'node:http'
 import type { ConnectionOptions } from '@temporalio/client'
-import { hostOf, portOf, proxyFromVariables } from '../http/proxy-variables.js'
-import type { ConnectionSettings } from './connection-settings.js'
-import type { Variables } from './setting.js'
+import { hostOf, portOf, proxyFromVariables } from '../http/proxy-variables.ts'
+import type { ConnectionSettings } from './connection-settings.ts'
+import type { Variables } from './setting.ts'
 
 const PATIENCE_MS = 5_000
 const DEFAULT_PORT = 7233

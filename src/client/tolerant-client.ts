@@ -1,6 +1,6 @@
 import { Client } from '@temporalio/client'
 import type { LoadedDataConverter } from '@temporalio/common'
-import { tolerant } from '../api/payloads.js'
+import { tolerant } from '../api/payloads.ts'
 
 /** Returns a client for lists and histories. One payload that it cannot decode does not hide all the others. */
 export function tolerantClient({ connection, options }: Client): Client {

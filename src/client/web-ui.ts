@@ -1,6 +1,6 @@
-import { progressTab } from '../core/monitoring/progress-tab.js'
-import type { ConnectionSettings } from './connection-settings.js'
-import { whyUnreachable } from './why-unreachable.js'
+import { progressTab } from '../core/monitoring/progress-tab.ts'
+import type { ConnectionSettings } from './connection-settings.ts'
+import { whyUnreachable } from './why-unreachable.ts'
 
 /** Returns the address at which Temporal's Web UI shows the progress of a rollout, or null if it is unknown. */
 export async function webUiPage(

@@ -1,4 +1,4 @@
-import type { ErrorKind } from '../ports/program.js'
+import type { ErrorKind } from '../ports/program.ts'
 
 /** Becomes the `error` of an answer. Temporal's history keeps the message, so it must contain no secret. */
 export class DriverError extends Error {

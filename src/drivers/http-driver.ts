@@ -1,5 +1,5 @@
-import type { Variables } from '../core/program/built-in-drivers.js'
-import type { ProgramAnswer, ProgramRequest, Verb } from '../ports/program.js'
+import type { Variables } from '../core/program/built-in-drivers.ts'
+import type { ProgramAnswer, ProgramRequest, Verb } from '../ports/program.ts'
 
 export interface DriverSettings {
   /** For a driver with a default target: exactly that address. */

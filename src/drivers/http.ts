@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { Agent, request } from 'undici'
-import type { Variables } from '../core/program/built-in-drivers.js'
-import { connector, ProxyError, type Tls } from '../http/connector.js'
-import { proxyFromVariables } from '../http/proxy-variables.js'
-import { answerWithin, DeadlineError } from '../ports/deadline.js'
-import { DriverError } from './driver-error.js'
+import type { Variables } from '../core/program/built-in-drivers.ts'
+import { connector, ProxyError, type Tls } from '../http/connector.ts'
+import { proxyFromVariables } from '../http/proxy-variables.ts'
+import { answerWithin, DeadlineError } from '../ports/deadline.ts'
+import { DriverError } from './driver-error.ts'
 
 /** Shorter than the limit of a call, so that the error can name the address. */
 const LIMIT_MS = 15_000

@@ -1,7 +1,7 @@
-import { type Expected, formsOf, type JsonSchema, matching, withType } from './expected.js'
-import { mistakeAt } from './file-error.js'
-import { scalarAs } from './scalars.js'
-import type { Written, WrittenMap } from './written.js'
+import { type Expected, formsOf, type JsonSchema, matching, withType } from './expected.ts'
+import { mistakeAt } from './file-error.ts'
+import { scalarAs } from './scalars.ts'
+import type { Written, WrittenMap } from './written.ts'
 
 /** Top-level fields for editors, and for anchors as in Docker Compose and GitLab CI. */
 const IGNORED = /^(\$schema$|x-|\.)/

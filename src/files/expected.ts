@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { WrittenMap } from './written.js'
+import type { WrittenMap } from './written.ts'
 
 export type JsonSchema = z.core.JSONSchema.BaseSchema
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../core/model/problem.js'
+import type { Problem } from '../core/model/problem.ts'
 
 /** A file cannot be read, or its meaning is not clear. The message quotes no text value, because it can be a secret. */
 export class FileError extends Error {

@@ -1,6 +1,6 @@
-import { type Expected, withType } from './expected.js'
-import { mistakeAt } from './file-error.js'
-import type { WrittenScalar } from './written.js'
+import { type Expected, withType } from './expected.ts'
+import { mistakeAt } from './file-error.ts'
+import type { WrittenScalar } from './written.ts'
 
 /** Reads a scalar as the type that its field has. Returns any other value unchanged, so that the schema refuses it. */
 export function scalarAs(expected: Expected, written: WrittenScalar, path: string, file: string): unknown {

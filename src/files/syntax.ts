@@ -1,6 +1,6 @@
 import type { CST, Document, DocumentOptions, ErrorCode, ParsedNode, SchemaOptions } from 'yaml'
 import { Composer, isScalar, Lexer, LineCounter, Parser } from 'yaml'
-import { FileError, mistakeAt } from './file-error.js'
+import { FileError, mistakeAt } from './file-error.ts'
 
 export const MOST_DEPTH = 50
 export const MOST_VALUES = 100_000

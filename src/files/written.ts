@@ -1,7 +1,7 @@
 import { type Alias, isAlias, isMap, isScalar, type ParsedNode, type Scalar, visit, type YAMLMap } from 'yaml'
-import { MOST_BYTES } from '../spec/limits.js'
-import { mistakeAt } from './file-error.js'
-import { MOST_DEPTH, MOST_VALUES, type Syntax, tooDeep, tooLarge } from './syntax.js'
+import { MOST_BYTES } from '../spec/limits.ts'
+import { mistakeAt } from './file-error.ts'
+import { MOST_DEPTH, MOST_VALUES, type Syntax, tooDeep, tooLarge } from './syntax.ts'
 
 export interface WrittenScalar {
   readonly kind: 'scalar'

@@ -2,8 +2,8 @@ import { createWriteStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { Agent, fetch } from 'undici'
-import { connector } from './connector.js'
-import { proxyFromVariables } from './proxy-variables.js'
+import { connector } from './connector.ts'
+import { proxyFromVariables } from './proxy-variables.ts'
 
 export interface DownloadLimits {
   readonly connectMs: number

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net'
-import { isLoopback } from '../core/access/address.js'
+import { isLoopback } from '../core/access/address.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 

@@ -1,12 +1,12 @@
-import type { PodFailure } from '../core/model/applications.js'
-import type { KubernetesAccess } from '../core/model/spec.js'
-import { withoutKind } from '../core/model/workload-state.js'
-import { sayPodFault } from '../core/outages/application-lines.js'
-import { logCommand } from '../core/rescue/log-command.js'
-import { listenForCrashes } from '../ports/crashes.js'
-import { answerWithin } from '../ports/deadline.js'
-import { readCrashLog } from '../providers/kubernetes/pods/crash-log.js'
-import { inertEnd } from './task-logs.js'
+import type { PodFailure } from '../core/model/applications.ts'
+import type { KubernetesAccess } from '../core/model/spec.ts'
+import { withoutKind } from '../core/model/workload-state.ts'
+import { sayPodFault } from '../core/outages/application-lines.ts'
+import { logCommand } from '../core/rescue/log-command.ts'
+import { listenForCrashes } from '../ports/crashes.ts'
+import { answerWithin } from '../ports/deadline.ts'
+import { readCrashLog } from '../providers/kubernetes/pods/crash-log.ts'
+import { inertEnd } from './task-logs.ts'
 
 const MOST_WORKLOADS = 3
 const READ_MS = 5_000

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os'
 import type { Client } from '@temporalio/client'
-import { lastPolls } from '../client/task-queue.js'
-import { isOwnQueue } from './own-queue.js'
-import { isAlive } from './processes.js'
+import { lastPolls } from '../client/task-queue.ts'
+import { isOwnQueue } from './own-queue.ts'
+import { isAlive } from './processes.ts'
 
 /** The value of `TASK_QUEUE_TYPE_ACTIVITY` in Temporal's API. */
 const ACTIVITY_TASKS = 2

@@ -1,30 +1,30 @@
 import { randomUUID } from 'node:crypto'
 import type { Connection } from '@temporalio/client'
 import { z } from 'zod'
-import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
-import type { AcceptResult } from '../api/changes.js'
-import { checkTarget, type TargetRequest } from '../client/check-request.js'
-import { isOlderRun } from '../client/generation-of-run.js'
-import { NoderollClient, type ReleaseOptions, type StartOptions } from '../client/noderoll-client.js'
-import { NoderollError } from '../client/noderoll-error.js'
-import { wasPickedUp } from '../client/picked-up.js'
-import type { RolloutHandle } from '../client/rollout-handle.js'
-import { firstRequest, isRunning, rolloutWorkflowId, runningRollouts } from '../client/running-rollouts.js'
-import { callTemporal } from '../client/temporal-error.js'
-import { sayCommand } from '../core/findings/reader.js'
-import { hasNoMachines } from '../core/model/node-drain.js'
-import type { Target } from '../core/model/spec.js'
-import type { Task } from '../core/model/task.js'
-import { temporalExecutions } from '../providers/temporal/executions.js'
-import type { AcceptRequest } from '../spec/acceptance.js'
-import type { RolloutRequest } from '../spec/schema.js'
-import type { ReadContext } from './direct-reads.js'
-import { isInterrupted } from './interrupted.js'
-import { isOwnQueue, ownQueue } from './own-queue.js'
-import { targetOf } from './own-rights.js'
-import type { LocalContext, OwnWorkers } from './own-workers.js'
-import type { RunLock } from './run-lock.js'
-import { storedTarget, storeTarget } from './stored-target.js'
+import type { ClusterStatus, PlanReport, Released } from '../api/activities.ts'
+import type { AcceptResult } from '../api/changes.ts'
+import { checkTarget, type TargetRequest } from '../client/check-request.ts'
+import { isOlderRun } from '../client/generation-of-run.ts'
+import { NoderollClient, type ReleaseOptions, type StartOptions } from '../client/noderoll-client.ts'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { wasPickedUp } from '../client/picked-up.ts'
+import type { RolloutHandle } from '../client/rollout-handle.ts'
+import { firstRequest, isRunning, rolloutWorkflowId, runningRollouts } from '../client/running-rollouts.ts'
+import { callTemporal } from '../client/temporal-error.ts'
+import { sayCommand } from '../core/findings/reader.ts'
+import { hasNoMachines } from '../core/model/node-drain.ts'
+import type { Target } from '../core/model/spec.ts'
+import type { Task } from '../core/model/task.ts'
+import { temporalExecutions } from '../providers/temporal/executions.ts'
+import type { AcceptRequest } from '../spec/acceptance.ts'
+import type { RolloutRequest } from '../spec/schema.ts'
+import type { ReadContext } from './direct-reads.ts'
+import { isInterrupted } from './interrupted.ts'
+import { isOwnQueue, ownQueue } from './own-queue.ts'
+import { targetOf } from './own-rights.ts'
+import type { LocalContext, OwnWorkers } from './own-workers.ts'
+import type { RunLock } from './run-lock.ts'
+import { storedTarget, storeTarget } from './stored-target.ts'
 
 export interface Unfinished {
   readonly rollout: RolloutHandle
@@ -54,11 +54,11 @@ export class LocalClient extends NoderollClient {
   }
 
   override async planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return (await import('./direct-reads.js')).planDirectly(request, this.#reading)
+    return (await import('./direct-reads.ts')).planDirectly(request, this.#reading)
   }
 
   override async clusterStatus(request: TargetRequest, page = 0): Promise<ClusterStatus> {
-    return (await import('./direct-reads.js')).statusDirectly(request, page, this.#reading)
+    return (await import('./direct-reads.ts')).statusDirectly(request, page, this.#reading)
   }
 
   override acceptFailure(request: AcceptRequest): Promise<AcceptResult> {
@@ -169,7 +169,7 @@ export class LocalClient extends NoderollClient {
   }
 
   async #startWorker(taskQueue: string, target: Target | null, task?: Task): Promise<() => Promise<void>> {
-    this.#workers ??= import('./own-workers.js').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
+    this.#workers ??= import('./own-workers.ts').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
     return (await this.#workers).start(taskQueue, target, task, this.#lock)
   }
 

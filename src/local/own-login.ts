@@ -1,1 +1,1 @@
-export { type OwnLogin, useOwnLogin } from '../providers/kubernetes/kubeconfig/own-login.js'
+export { type OwnLogin, useOwnLogin } from '../providers/kubernetes/kubeconfig/own-login.ts'

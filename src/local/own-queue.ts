@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Target } from '../core/model/spec.js'
+import type { Target } from '../core/model/spec.ts'
 
 const PREFIX = 'noderoll-run/'
 

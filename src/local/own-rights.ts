@@ -1,14 +1,14 @@
 // What the steps that run inside a command may use.
 
 import { resolve } from 'node:path'
-import { checkRollout, checkTarget, type TargetRequest } from '../client/check-request.js'
-import type { ConnectionSettings, Sources } from '../client/connection-settings.js'
-import { NoderollError } from '../client/noderoll-error.js'
-import type { Target } from '../core/model/spec.js'
-import type { Task } from '../core/model/task.js'
-import { useSudoPassword } from '../providers/ssh/sudo/own-password.js'
-import { sayProblems } from '../spec/say-problems.js'
-import { type WorkerConfig, workerConfig } from '../worker/config.js'
+import { checkRollout, checkTarget, type TargetRequest } from '../client/check-request.ts'
+import type { ConnectionSettings, Sources } from '../client/connection-settings.ts'
+import { NoderollError } from '../client/noderoll-error.ts'
+import type { Target } from '../core/model/spec.ts'
+import type { Task } from '../core/model/task.ts'
+import { useSudoPassword } from '../providers/ssh/sudo/own-password.ts'
+import { sayProblems } from '../spec/say-problems.ts'
+import { type WorkerConfig, workerConfig } from '../worker/config.ts'
 
 export interface CommandContext {
   readonly settings: ConnectionSettings

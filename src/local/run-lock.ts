@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { failure } from '../api/failures.js'
+import { failure } from '../api/failures.ts'
 import {
   type Lock,
   type LockOwner,
@@ -8,15 +8,15 @@ import {
   sayTakeover,
   type Takeover,
   takeoverFrom,
-} from '../core/cluster/lock.js'
-import { isSameRollout } from '../core/model/holder.js'
-import type { KubernetesAccess } from '../core/model/spec.js'
-import { answerWithin, type Deadline } from '../ports/deadline.js'
-import { portErrorKind } from '../ports/errors.js'
-import type { OwnLock } from '../ports/own-lock.js'
-import type { LeaseRecord, Records, Versioned } from '../ports/records.js'
-import { KubernetesApi } from '../providers/kubernetes/client/api.js'
-import { kubernetesRecords } from '../providers/kubernetes/records/records.js'
+} from '../core/cluster/lock.ts'
+import { isSameRollout } from '../core/model/holder.ts'
+import type { KubernetesAccess } from '../core/model/spec.ts'
+import { answerWithin, type Deadline } from '../ports/deadline.ts'
+import { portErrorKind } from '../ports/errors.ts'
+import type { OwnLock } from '../ports/own-lock.ts'
+import type { LeaseRecord, Records, Versioned } from '../ports/records.ts'
+import { KubernetesApi } from '../providers/kubernetes/client/api.ts'
+import { kubernetesRecords } from '../providers/kubernetes/records/records.ts'
 
 const REQUEST_MS = 10_000
 /** A step waits at most this long for the Lease, because its machine may be off. */

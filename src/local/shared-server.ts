@@ -1,10 +1,10 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ConnectionSettings } from '../client/connection-settings.js'
-import { type DevServer, LOOPBACK, runningDevServer, startDevServer } from './dev-server.js'
-import { isAlive, stopProcess, withFileLock } from './processes.js'
-import { createPrivateFolder } from './state-folder.js'
+import type { ConnectionSettings } from '../client/connection-settings.ts'
+import { type DevServer, LOOPBACK, runningDevServer, startDevServer } from './dev-server.ts'
+import { isAlive, stopProcess, withFileLock } from './processes.ts'
+import { createPrivateFolder } from './state-folder.ts'
 
 const WATCH_MS = 2_000
 

@@ -5,8 +5,8 @@ import { existsSync, linkSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Payload, PayloadCodec, SerializationContext } from '@temporalio/common'
 import { z } from 'zod'
-import { WORKFLOW } from '../client/running-rollouts.js'
-import { readState, writeState } from './state-folder.js'
+import { WORKFLOW } from '../client/running-rollouts.ts'
+import { readState, writeState } from './state-folder.ts'
 
 const SIGNATURE = 'noderoll-signature'
 const SECRET = z.object({ secret: z.string() })

@@ -2,8 +2,8 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, 
 import { homedir } from 'node:os'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import type { z } from 'zod'
-import { NoderollError } from '../client/noderoll-error.js'
-import type { Variables } from '../client/setting.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import type { Variables } from '../client/setting.ts'
 
 export const PRIVATE_FILE = 0o600
 export const FOR_OTHERS = 0o077

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { TargetRequest } from '../client/check-request.js'
-import { readState, writeState } from './state-folder.js'
+import type { TargetRequest } from '../client/check-request.ts'
+import { readState, writeState } from './state-folder.ts'
 
 export function storedTarget(folder: string, cluster: string): TargetRequest | null {
   return readState(fileOf(folder, cluster), z.custom<TargetRequest>())

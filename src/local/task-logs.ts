@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
-import { asForeign } from '../core/text/commands-in-text.js'
-import { printableLine } from '../core/text/printable.js'
-import { mentions } from '../core/text/sentences.js'
-import { answerWithin } from '../ports/deadline.js'
-import { type HostLog, keepOwnLogs } from '../providers/ssh/tasks/own-logs.js'
+import { asForeign } from '../core/text/commands-in-text.ts'
+import { printableLine } from '../core/text/printable.ts'
+import { mentions } from '../core/text/sentences.ts'
+import { answerWithin } from '../ports/deadline.ts'
+import { type HostLog, keepOwnLogs } from '../providers/ssh/tasks/own-logs.ts'
 
 const MOST_HOSTS = 3
 const MOST_LINES = 15

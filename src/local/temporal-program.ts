@@ -4,9 +4,9 @@ import { statSync } from 'node:fs'
 import { mkdtempDisposable, readFile, rename } from 'node:fs/promises'
 import { delimiter, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
-import { NoderollError } from '../client/noderoll-error.js'
-import type { Variables } from '../client/setting.js'
-import { createPrivateFolder } from './state-folder.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import type { Variables } from '../client/setting.ts'
+import { createPrivateFolder } from './state-folder.ts'
 
 type Checksums = Readonly<Record<string, string>>
 
@@ -81,7 +81,7 @@ function isProgram(path: string): boolean {
 /** The names of the files come from .goreleaser.yml in temporalio/cli. */
 async function install(release: string, checksum: string | undefined, folder: string, answerMs: number): Promise<void> {
   const name = `temporal_cli_${VERSION}_${PLATFORM}.tar.gz`
-  const { downloadTo } = await import('../http/download.js')
+  const { downloadTo } = await import('../http/download.ts')
   await using unfinished = await mkdtempDisposable(join(folder, 'download-'))
   const archive = join(unfinished.path, name)
   const status = await downloadTo(archive, `${release}/${name}`, { connectMs: answerMs, silenceMs: answerMs })

@@ -1,4 +1,4 @@
-import { isSilentSince, type Lock } from '../core/cluster/lock.js'
+import { isSilentSince, type Lock } from '../core/cluster/lock.ts'
 
 const POLL_MS = 1_000
 /** After a longer gap between two answers, the API server or this computer was away. */

@@ -1,8 +1,8 @@
 // Chooses the Temporal of a command. It loads a client only if the local server may run, because that takes long.
 
-import type { ConnectionSettings } from '../client/connection-settings.js'
-import { whyUnreachable } from '../client/why-unreachable.js'
-import { hasDatabase } from './state-folder.js'
+import type { ConnectionSettings } from '../client/connection-settings.ts'
+import { whyUnreachable } from '../client/why-unreachable.ts'
+import { hasDatabase } from './state-folder.ts'
 
 export function isTemporalConfigured({ address, namespace }: ConnectionSettings): boolean {
   return address.from !== 'default' || namespace.from !== 'default'
@@ -11,7 +11,7 @@ export function isTemporalConfigured({ address, namespace }: ConnectionSettings)
 /** Decides for a command without `--local`. A server at the default address wins over a local server that is off. */
 export async function prefersLocalServer(settings: ConnectionSettings, folder: string): Promise<boolean> {
   if (namesWorkers(settings) || !hasDatabase(folder)) return false
-  return (await hasNoServer(settings)) || (await (await import('./dev-server.js')).runningDevServer(folder)) !== null
+  return (await hasNoServer(settings)) || (await (await import('./dev-server.ts')).runningDevServer(folder)) !== null
 }
 
 /** True if no server is configured, and none listens at the default address. */

@@ -1,5 +1,5 @@
-import type { PodFailure } from '../core/model/applications.js'
-import type { KubernetesAccess } from '../core/model/spec.js'
+import type { PodFailure } from '../core/model/applications.ts'
+import type { KubernetesAccess } from '../core/model/spec.ts'
 
 /** Must not throw, and must end within seconds: the move of these pods waits for it. */
 type CrashListener = (pods: readonly PodFailure[], access: KubernetesAccess) => Promise<void>

@@ -1,7 +1,7 @@
-import { drainPermissions, missingForDrain, type Permission, toCreate } from '../core/access/permissions.js'
-import type { Finding } from '../core/findings/finding.js'
-import type { Connections } from './connections.js'
-import type { Deadline } from './deadline.js'
+import { drainPermissions, missingForDrain, type Permission, toCreate } from '../core/access/permissions.ts'
+import type { Finding } from '../core/findings/finding.ts'
+import type { Connections } from './connections.ts'
+import type { Deadline } from './deadline.ts'
 
 /** Comes before each other read of a drain, which would fail at its first missing right. */
 export async function drainRightsRefusals(

@@ -1,6 +1,6 @@
-import type { Endpoint, EndpointUse } from '../core/access/endpoints.js'
-import type { Problem } from '../core/model/problem.js'
-import type { Deadline } from './deadline.js'
+import type { Endpoint, EndpointUse } from '../core/access/endpoints.ts'
+import type { Problem } from '../core/model/problem.ts'
+import type { Deadline } from './deadline.ts'
 
 export interface WebhookMessage {
   /** The same for each attempt, so that the receiver can ignore duplicates. Letters, digits, `-` and `_`. */

@@ -1,4 +1,4 @@
-import { LONGEST_RETRY_AFTER_SECONDS } from '../core/time/pauses.js'
+import { LONGEST_RETRY_AFTER_SECONDS } from '../core/time/pauses.ts'
 
 /**
  * - `unreachable`: the response is missing or incomplete. The request may or may not have taken effect.

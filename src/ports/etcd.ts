@@ -1,5 +1,5 @@
-import type { AddressFields, EtcdView, Health } from '../core/model/etcd.js'
-import type { Deadline } from './deadline.js'
+import type { AddressFields, EtcdView, Health } from '../core/model/etcd.ts'
+import type { Deadline } from './deadline.ts'
 
 /** Checks etcd members and API servers. If one is unreachable, its health is `unknown`, which counts as down. */
 export interface ControlPlane {

@@ -1,4 +1,4 @@
-import type { Notice } from '../core/model/notice.js'
+import type { Notice } from '../core/model/notice.ts'
 
 /** The service through which a platform announces interruptions to one machine. Each call has its own time limit. */
 export interface NoticeSource {

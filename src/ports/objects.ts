@@ -1,6 +1,6 @@
-import type { ObjectGate } from '../core/model/gate.js'
-import type { TestedObject } from '../core/steering/object-reading.js'
-import type { Deadline } from './deadline.js'
+import type { ObjectGate } from '../core/model/gate.ts'
+import type { TestedObject } from '../core/steering/object-reading.ts'
+import type { Deadline } from './deadline.ts'
 
 /** Kubernetes objects of any resource. Their content does not leave this port. */
 export interface Objects {

@@ -1,4 +1,4 @@
-import type { Lock, LockOwner } from '../core/cluster/lock.js'
+import type { Lock, LockOwner } from '../core/cluster/lock.ts'
 
 /** What the worker inside `noderoll run` knows about the Lease (ADR 5). */
 export interface OwnLock {

@@ -1,9 +1,9 @@
-import type { PodChange } from '../core/drain/detached.js'
-import type { DeploymentRecord } from '../core/drain/start-first.js'
-import type { QuotaRoom } from '../core/forecast/successor-room.js'
-import type { PodRecord } from '../core/model/pods.js'
-import type { PodSelector } from '../core/model/spec.js'
-import type { Deadline } from './deadline.js'
+import type { PodChange } from '../core/drain/detached.ts'
+import type { DeploymentRecord } from '../core/drain/start-first.ts'
+import type { QuotaRoom } from '../core/forecast/successor-room.ts'
+import type { PodRecord } from '../core/model/pods.ts'
+import type { PodSelector } from '../core/model/spec.ts'
+import type { Deadline } from './deadline.ts'
 
 /** The Kubernetes requests to start the new pod first, or to stop the old one first. */
 export interface PodMoves {

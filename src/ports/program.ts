@@ -1,6 +1,6 @@
 // The contract between the provider `program` and a driver. docs/reference/drivers.md explains each field.
-import type { PowerState } from '../core/model/machine.js'
-import type { ExactSize } from '../core/program/size-name.js'
+import type { PowerState } from '../core/model/machine.ts'
+import type { ExactSize } from '../core/program/size-name.ts'
 
 export const CONTRACT_VERSION = 1
 

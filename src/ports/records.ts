@@ -1,6 +1,6 @@
-import type { Lock } from '../core/cluster/lock.js'
-import type { ClusterRecord } from '../core/model/record.js'
-import type { Deadline } from './deadline.js'
+import type { Lock } from '../core/cluster/lock.ts'
+import type { ClusterRecord } from '../core/model/record.ts'
+import type { Deadline } from './deadline.ts'
 
 export interface Versioned<T> {
   readonly value: T

@@ -1,5 +1,5 @@
-import type { HealthTiming } from '../core/strategies/services/health.js'
-import type { Deadline } from './deadline.js'
+import type { HealthTiming } from '../core/strategies/services/health.ts'
+import type { Deadline } from './deadline.ts'
 
 /** A service on a host, such as `kubelet`. */
 export interface HostService {

@@ -1,4 +1,4 @@
-import type { Deadline } from './deadline.js'
+import type { Deadline } from './deadline.ts'
 
 /** The root shell of one host. */
 export interface Shell {

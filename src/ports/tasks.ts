@@ -1,6 +1,6 @@
-import type { HostAnswer } from '../core/model/task.js'
-import type { HostEffect } from '../core/tasks/changed-hosts.js'
-import type { Deadline } from './deadline.js'
+import type { HostAnswer } from '../core/model/task.ts'
+import type { HostEffect } from '../core/tasks/changed-hosts.ts'
+import type { Deadline } from './deadline.ts'
 
 /** The files of a task, as they go to the hosts. */
 export interface TaskFolder {

@@ -1,5 +1,5 @@
-import type { ClusterDns, Probe, TestPodState } from '../core/model/test-pod.js'
-import type { Deadline } from './deadline.js'
+import type { ClusterDns, Probe, TestPodState } from '../core/model/test-pod.ts'
+import type { Deadline } from './deadline.ts'
 
 /** Identifies one test pod, also for another worker. */
 export interface TestPodPlace {

@@ -1,4 +1,4 @@
-import type { Deadline } from './deadline.js'
+import type { Deadline } from './deadline.ts'
 
 export interface Watching {
   /** After this call, the watch no longer calls its callback. */

@@ -1,11 +1,11 @@
 import type { z } from 'zod'
-import type { NamingOptions } from '../core/access/access.js'
-import type { NodeRecord } from '../core/model/node.js'
-import type { Problem } from '../core/model/problem.js'
-import type { MachinesAccess } from '../core/model/spec.js'
-import type { Cluster } from '../ports/cluster.js'
-import type { Deadline } from '../ports/deadline.js'
-import type { Machines } from '../ports/machines.js'
+import type { NamingOptions } from '../core/access/access.ts'
+import type { NodeRecord } from '../core/model/node.ts'
+import type { Problem } from '../core/model/problem.ts'
+import type { MachinesAccess } from '../core/model/spec.ts'
+import type { Cluster } from '../ports/cluster.ts'
+import type { Deadline } from '../ports/deadline.ts'
+import type { Machines } from '../ports/machines.ts'
 
 /** One entry in the table of providers. `T` is `Machines`, or `ControlPlane` for the section `etcd` of a spec. */
 export interface Provider<T, Options extends z.ZodType = z.ZodType> {

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { Acceptance } from '../core/model/change.js'
-import { type Parsed, read } from './read.js'
-import { targetInSchema } from './schema.js'
+import type { Acceptance } from '../core/model/change.ts'
+import { type Parsed, read } from './read.ts'
+import { targetInSchema } from './schema.ts'
 
 const text = (longest: number): z.ZodString => z.string().trim().min(1).max(longest)
 

@@ -1,4 +1,4 @@
-import { rolloutSchema } from './schema.js'
+import { rolloutSchema } from './schema.ts'
 
 /** What the defaults leave for the preflight. */
 const PREFLIGHT_SECONDS = 300

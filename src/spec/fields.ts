@@ -1,6 +1,6 @@
 import ms, { type StringValue } from 'ms'
 import { z } from 'zod'
-import type { KubernetesAccess, MachinesAccess } from '../core/model/spec.js'
+import type { KubernetesAccess, MachinesAccess } from '../core/model/spec.ts'
 
 const MOST_SECONDS = ms('10y') / 1000
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../core/model/problem.js'
+import type { Problem } from '../core/model/problem.ts'
 
 /** For files and specs. Temporal refuses payloads of twice this size. */
 export const MOST_BYTES = 1024 * 1024

@@ -1,5 +1,5 @@
-import type { Problem } from '../core/model/problem.js'
-import { poolSchema } from './schema.js'
+import type { Problem } from '../core/model/problem.ts'
+import { poolSchema } from './schema.ts'
 
 const WRITE_A_TASK = 'put the program into a task folder, and name this folder in task (docs/reference/tasks.md)'
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/access/endpoints.js'
-import { EVENTS, type Subscription } from '../core/model/subscription.js'
-import { duration } from './fields.js'
+import { ENDPOINT_NAME } from '../core/access/endpoints.ts'
+import { EVENTS, type Subscription } from '../core/model/subscription.ts'
+import { duration } from './fields.ts'
 
 const BLOCKED_AFTER_SECONDS = 600
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { ObjectGate } from '../core/model/gate.js'
-import { whyNotExpression } from './expression.js'
-import { duration } from './fields.js'
+import type { ObjectGate } from '../core/model/gate.ts'
+import { whyNotExpression } from './expression.ts'
+import { duration } from './fields.ts'
 
 const LABEL = '[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?'
 const DOMAIN = `${LABEL}(\\.${LABEL})*`

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
-import type { Problem } from '../core/model/problem.js'
-import type { MachinesAccess } from '../core/model/spec.js'
-import { read } from './read.js'
+import type { Problem } from '../core/model/problem.ts'
+import type { MachinesAccess } from '../core/model/spec.ts'
+import { read } from './read.ts'
 
 export type OptionSchemas = Readonly<Record<string, { readonly options: z.ZodType }>>
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../core/model/problem.js'
+import type { Problem } from '../core/model/problem.ts'
 
 const MOST_PROBLEMS = 50
 

@@ -1,13 +1,13 @@
 import { z } from 'zod'
-import type { Selector } from '../core/model/pool.js'
-import { acceptDataLoss } from './data-loss.js'
-import { drain } from './drain.js'
-import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'
-import { jobShape } from './job.js'
-import { notifyField } from './notify.js'
-import { poolStages, steeringShape } from './steering.js'
-import { testPod } from './test-pod.js'
-import { workloads } from './workloads.js'
+import type { Selector } from '../core/model/pool.ts'
+import { acceptDataLoss } from './data-loss.ts'
+import { drain } from './drain.ts'
+import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.ts'
+import { jobShape } from './job.ts'
+import { notifyField } from './notify.ts'
+import { poolStages, steeringShape } from './steering.ts'
+import { testPod } from './test-pod.ts'
+import { workloads } from './workloads.ts'
 
 const names = z.array(z.string().min(1))
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Stage } from '../core/model/steering-policy.js'
-import { duration, maxUnavailable } from './fields.js'
+import type { Stage } from '../core/model/steering-policy.ts'
+import { duration, maxUnavailable } from './fields.ts'
 
 const DAY_SECONDS = 86_400
 

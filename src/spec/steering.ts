@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import { isObjectGate } from '../core/model/gate.js'
-import type { Problem } from '../core/model/problem.js'
-import { type Hooks, NO_STEERING, type Stage, type SteeringPolicy } from '../core/model/steering-policy.js'
-import { endpoint, gates } from './gates.js'
-import { stages, waitTime } from './stages.js'
-import { windows } from './windows.js'
+import { isObjectGate } from '../core/model/gate.ts'
+import type { Problem } from '../core/model/problem.ts'
+import { type Hooks, NO_STEERING, type Stage, type SteeringPolicy } from '../core/model/steering-policy.ts'
+import { endpoint, gates } from './gates.ts'
+import { stages, waitTime } from './stages.ts'
+import { windows } from './windows.ts'
 
 const hooks = z
   .strictObject({

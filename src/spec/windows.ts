@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Window } from '../core/model/steering-policy.js'
-import { waitTime } from './stages.js'
+import type { Window } from '../core/model/steering-policy.ts'
+import { waitTime } from './stages.ts'
 
 const DAY_NAMES = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday']
 

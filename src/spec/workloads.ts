@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { WorkloadPolicy } from '../core/model/spec.js'
-import { DEFAULT_POLICY } from '../core/workloads/workload.js'
-import { podSelector, toPodSelector } from './drain.js'
-import { duration, maxUnavailable } from './fields.js'
+import type { WorkloadPolicy } from '../core/model/spec.ts'
+import { DEFAULT_POLICY } from '../core/workloads/workload.ts'
+import { podSelector, toPodSelector } from './drain.ts'
+import { duration, maxUnavailable } from './fields.ts'
 
 export const workloads = z
   .strictObject({

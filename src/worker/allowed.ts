@@ -1,12 +1,12 @@
 import { realpathSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
-import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.js'
-import type { Problem } from '../core/model/problem.js'
-import type { KubernetesAccess, MachinesAccess } from '../core/model/spec.js'
-import { accessEntryOf, type Task } from '../core/model/task.js'
-import { isBuiltIn } from '../core/program/built-in-drivers.js'
-import { PortError } from '../ports/errors.js'
-import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
+import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.ts'
+import type { Problem } from '../core/model/problem.ts'
+import type { KubernetesAccess, MachinesAccess } from '../core/model/spec.ts'
+import { accessEntryOf, type Task } from '../core/model/task.ts'
+import { isBuiltIn } from '../core/program/built-in-drivers.ts'
+import { PortError } from '../ports/errors.ts'
+import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.ts'
 
 /** Reports each file, URL or other resource that the access file does not allow. Resolves symbolic links first. */
 export function notAllowed(references: readonly Reference[], kubernetes: KubernetesAccess, access: Access): Problem[] {

@@ -1,22 +1,22 @@
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
-import { DEFAULT_SLOTS, MOST_SLOTS } from '../activities/run/slots.js'
-import type { NoticeSettings } from '../api/notices.js'
+import { DEFAULT_SLOTS, MOST_SLOTS } from '../activities/run/slots.ts'
+import type { NoticeSettings } from '../api/notices.ts'
 import {
   type ConnectionOptions,
   type ConnectionSettings,
   connectionSettings,
   type Sources,
-} from '../client/connection-settings.js'
-import { present } from '../client/envconfig-layers.js'
-import type { Setting, Variables } from '../client/setting.js'
-import type { Access } from '../core/access/access.js'
-import type { Problem } from '../core/model/problem.js'
-import type { PodPlace } from '../core/safety/self-hosting.js'
-import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
-import { type Parsed, read } from '../spec/read.js'
-import { readAccessFile } from './access-file.js'
-import { readNoticeSettings } from './notice-settings.js'
+} from '../client/connection-settings.ts'
+import { present } from '../client/envconfig-layers.ts'
+import type { Setting, Variables } from '../client/setting.ts'
+import type { Access } from '../core/access/access.ts'
+import type { Problem } from '../core/model/problem.ts'
+import type { PodPlace } from '../core/safety/self-hosting.ts'
+import { CONTROL_PLANES, MACHINES } from '../providers/table.ts'
+import { type Parsed, read } from '../spec/read.ts'
+import { readAccessFile } from './access-file.ts'
+import { readNoticeSettings } from './notice-settings.ts'
 
 const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR'] as const
 

@@ -1,12 +1,12 @@
 import { Client } from '@temporalio/client'
 import { NativeConnection } from '@temporalio/worker'
-import { cannotReach } from '../client/connect.js'
-import type { ConnectionSettings } from '../client/connection-settings.js'
-import { CODE, noNamespace, statusOf } from '../client/service-error.js'
-import { lastPolls } from '../client/task-queue.js'
-import { routeToTemporal, workerOptions } from '../client/temporal-route.js'
-import { answerWithin } from '../ports/deadline.js'
-import { certificateExpired } from './giving-up.js'
+import { cannotReach } from '../client/connect.ts'
+import type { ConnectionSettings } from '../client/connection-settings.ts'
+import { CODE, noNamespace, statusOf } from '../client/service-error.ts'
+import { lastPolls } from '../client/task-queue.ts'
+import { routeToTemporal, workerOptions } from '../client/temporal-route.ts'
+import { answerWithin } from '../ports/deadline.ts'
+import { certificateExpired } from './giving-up.ts'
 
 const CONNECT_MS = 10_000
 const WITHOUT_ADDRESS =

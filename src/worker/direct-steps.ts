@@ -1,15 +1,15 @@
 // The steps of `planRollout` and `clusterStatus`, for a command that runs them without a workflow.
 
 import { asyncLocalStorage, type Context } from '@temporalio/activity'
-import { checkSpec, checkTarget } from '../activities/begin/check-spec.js'
-import { readStatus } from '../activities/monitoring/read-status.js'
-import { planSteering } from '../activities/plan/plan-steering.js'
-import { readPlan } from '../activities/plan/read-plan.js'
-import type { ClusterStatus, PlanReport } from '../api/activities.js'
-import { withSteering } from '../api/with-steering.js'
-import type { World } from '../ports/connections.js'
+import { checkSpec, checkTarget } from '../activities/begin/check-spec.ts'
+import { readStatus } from '../activities/monitoring/read-status.ts'
+import { planSteering } from '../activities/plan/plan-steering.ts'
+import { readPlan } from '../activities/plan/read-plan.ts'
+import type { ClusterStatus, PlanReport } from '../api/activities.ts'
+import { withSteering } from '../api/with-steering.ts'
+import type { World } from '../ports/connections.ts'
 
-export { retryPauseMs } from '../activities/run/work-clock.js'
+export { retryPauseMs } from '../activities/run/work-clock.ts'
 
 const LIMIT = { seconds: 720 }
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { WorkerPlugin } from '@temporalio/worker'
-import type { ConnectionSettings } from '../client/connection-settings.js'
-import { NoderollError } from '../client/noderoll-error.js'
+import type { ConnectionSettings } from '../client/connection-settings.ts'
+import { NoderollError } from '../client/noderoll-error.ts'
 
 /** As long as Temporal's SDK repeats a refused poll. */
 const DENIED_MS = 60_000

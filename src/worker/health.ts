@@ -1,5 +1,5 @@
 import { createServer, type ServerResponse } from 'node:http'
-import { NoderollError } from '../client/noderoll-error.js'
+import { NoderollError } from '../client/noderoll-error.ts'
 
 /** Serves `/healthz` (the process is alive) and `/readyz` (the worker polls its task queue). */
 export async function startHealth(port: number, whyNotReady: () => Promise<string | null>) {

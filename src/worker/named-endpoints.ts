@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path'
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/access/endpoints.js'
-import { AZURE_WORKSPACE_URL, azureScopeOf, isEndpointUrl } from '../providers/endpoints/resolve.js'
+import { ENDPOINT_NAME } from '../core/access/endpoints.ts'
+import { AZURE_WORKSPACE_URL, azureScopeOf, isEndpointUrl } from '../providers/endpoints/resolve.ts'
 
 const SOURCES = '{ env: NAME } or { file: /path }'
 

@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { MachinesAccess } from '../core/model/spec.js'
-import { PortError } from '../ports/errors.js'
-import type { Machines } from '../ports/machines.js'
-import type { Provider } from '../providers/provider.js'
+import type { MachinesAccess } from '../core/model/spec.ts'
+import { PortError } from '../ports/errors.ts'
+import type { Machines } from '../ports/machines.ts'
+import type { Provider } from '../providers/provider.ts'
 
 /** The provider in the target of a notice, which must not reach any machine. A spec cannot name it. */
 export const NO_MACHINES: MachinesAccess = { provider: 'none', options: {} }

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type Access, type Reference, referencesIn } from '../core/access/access.js'
-import type { Problem } from '../core/model/problem.js'
-import type { Target } from '../core/model/spec.js'
-import { PortError } from '../ports/errors.js'
-import type { Executions } from '../ports/executions.js'
-import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
-import { sayProblems } from '../spec/say-problems.js'
-import { createWorld, type OpenWorld } from './world.js'
+import { type Access, type Reference, referencesIn } from '../core/access/access.ts'
+import type { Problem } from '../core/model/problem.ts'
+import type { Target } from '../core/model/spec.ts'
+import { PortError } from '../ports/errors.ts'
+import type { Executions } from '../ports/executions.ts'
+import { CONTROL_PLANES, MACHINES } from '../providers/table.ts'
+import { sayProblems } from '../spec/say-problems.ts'
+import { createWorld, type OpenWorld } from './world.ts'
 
 /**
  * The world of a worker with a user's own rights. It allows the files and addresses of this target, and refuses every

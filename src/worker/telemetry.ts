@@ -1,8 +1,8 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { DefaultLogger, type LogEntry, Runtime } from '@temporalio/worker'
-import { NoderollError } from '../client/noderoll-error.js'
-import { printable, printableJson } from '../core/text/printable.js'
-import type { WorkerConfig } from './config.js'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { printable, printableJson } from '../core/text/printable.ts'
+import type { WorkerConfig } from './config.ts'
 
 /** Log fields of the SDK that noderoll leaves out, because they do not help an operator. */
 const NOISE = new Set(['spanContexts', 'target', 'taskToken', 'isLocal'])

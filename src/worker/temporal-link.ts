@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type NativeConnection, Runtime, type Worker } from '@temporalio/worker'
-import { pause } from '../activities/run/wait.js'
-import type { ConnectionSettings } from '../client/connection-settings.js'
-import { NoderollError } from '../client/noderoll-error.js'
-import { sayProblems } from '../spec/say-problems.js'
-import type { WorkerConfig } from './config.js'
-import { connect, probe } from './connect.js'
-import { givesUp, type Trouble } from './giving-up.js'
+import { pause } from '../activities/run/wait.ts'
+import type { ConnectionSettings } from '../client/connection-settings.ts'
+import { NoderollError } from '../client/noderoll-error.ts'
+import { sayProblems } from '../spec/say-problems.ts'
+import type { WorkerConfig } from './config.ts'
+import { connect, probe } from './connect.ts'
+import { givesUp, type Trouble } from './giving-up.ts'
 
 const CHECK_MS = 5_000
 

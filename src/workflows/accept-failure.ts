@@ -1,7 +1,7 @@
-import type { AcceptResult } from '../api/changes.js'
-import { withFields } from '../core/findings/further-fields.js'
-import { withActivityErrors } from './activity-errors.js'
-import { step } from './steps.js'
+import type { AcceptResult } from '../api/changes.ts'
+import { withFields } from '../core/findings/further-fields.ts'
+import { withActivityErrors } from './activity-errors.ts'
+import { step } from './steps.ts'
 
 /** Records that a person lives with one failure of a change. It needs the fields `id`, `by` and `reason`. */
 export const acceptFailure = withActivityErrors(async (spec: unknown, fields?: unknown): Promise<AcceptResult> => {

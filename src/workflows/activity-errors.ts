@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure } from '@temporalio/common'
 import { isCancellation } from '@temporalio/workflow'
-import { failedOf, failure, withoutStack } from '../api/failures.js'
+import { failedOf, failure, withoutStack } from '../api/failures.ts'
 
 /** If an activity fails, the workflow fails with the activity's message instead of "Activity task failed". */
 export function withActivityErrors<A extends unknown[], T>(

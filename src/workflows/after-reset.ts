@@ -1,12 +1,12 @@
 import { ActivityFailure, type ApplicationFailure } from '@temporalio/common'
 import { CancellationScope } from '@temporalio/workflow'
-import { failedOf, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
-import { batchNodeName } from '../core/model/batch.js'
-import type { RolloutSpec } from '../core/model/spec.js'
-import { sayNames } from '../core/text/lists.js'
-import { thisRollout } from './phases/begin.js'
-import type { RolloutState } from './state/rollout-state.js'
-import { SLACK_SECONDS, step } from './steps.js'
+import { failedOf, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.ts'
+import { batchNodeName } from '../core/model/batch.ts'
+import type { RolloutSpec } from '../core/model/spec.ts'
+import { sayNames } from '../core/text/lists.ts'
+import { thisRollout } from './phases/begin.ts'
+import type { RolloutState } from './state/rollout-state.ts'
+import { SLACK_SECONDS, step } from './steps.ts'
 
 const FIND_SECONDS = 60
 

@@ -1,5 +1,5 @@
-import type { Choice } from '../api/workloads.js'
-import { firstNodesOf } from '../core/steering/stages.js'
+import type { Choice } from '../api/workloads.ts'
+import { firstNodesOf } from '../core/steering/stages.ts'
 
 /** Keeps only the first `room` nodes of a choice. */
 export function withinRoom(choice: Extract<Choice, { readonly kind: 'batch' }>, room: number): Choice {

@@ -1,5 +1,5 @@
 import { patched, proxySinks } from '@temporalio/workflow'
-import { GENERATION_MARKER, type HandOverSinks } from '../api/generation.js'
+import { GENERATION_MARKER, type HandOverSinks } from '../api/generation.ts'
 
 /** Workflow code cannot end a run that it cannot replay. So it asks its worker for the hand-over, and fails the task. */
 export function ofThisGeneration<A extends unknown[], T>(run: (...input: A) => T): (...input: A) => T {

@@ -1,14 +1,14 @@
 import { TemporalFailure } from '@temporalio/common'
 import { continueAsNew, isCancellation, setCurrentDetails, setHandler } from '@temporalio/workflow'
-import { type Failed, failedOf, failure } from '../api/failures.js'
-import { waitingSignal } from '../api/messages.js'
-import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.js'
-import { LEAD_SECONDS, needsDrain } from '../core/model/notice.js'
-import { drainEndsAtMs } from '../core/notices/notice-drain.js'
-import { inWebUi } from '../core/text/printable.js'
-import { withActivityErrors } from './activity-errors.js'
-import { notifyOfEnd, notifyOfFailure, notifyOfStart } from './notice-notifications.js'
-import { SLACK_SECONDS, step } from './steps.js'
+import { type Failed, failedOf, failure } from '../api/failures.ts'
+import { waitingSignal } from '../api/messages.ts'
+import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.ts'
+import { LEAD_SECONDS, needsDrain } from '../core/model/notice.ts'
+import { drainEndsAtMs } from '../core/notices/notice-drain.ts'
+import { inWebUi } from '../core/text/printable.ts'
+import { withActivityErrors } from './activity-errors.ts'
+import { notifyOfEnd, notifyOfFailure, notifyOfStart } from './notice-notifications.ts'
+import { SLACK_SECONDS, step } from './steps.ts'
 
 /** How often the workflow repeats a drain or a verification because the node changed right after it. */
 const MOST_ROUNDS = 5

@@ -1,7 +1,7 @@
-import type { Failed } from '../api/failures.js'
-import type { NoticeDrain, NoticeJob, NoticeResult } from '../api/notices.js'
-import type { Notification } from '../core/monitoring/notification.js'
-import { notify } from './monitoring/notify.js'
+import type { Failed } from '../api/failures.ts'
+import type { NoticeDrain, NoticeJob, NoticeResult } from '../api/notices.ts'
+import type { Notification } from '../core/monitoring/notification.ts'
+import { notify } from './monitoring/notify.ts'
 
 const DRAINS: Readonly<Partial<Record<NoticeDrain, string>>> = {
   drained: 'noderoll drained the node first',

@@ -1,10 +1,10 @@
 import { CancellationScope } from '@temporalio/workflow'
-import type { Released } from '../api/activities.js'
-import { failedOf } from '../api/failures.js'
-import { withFields } from '../core/findings/further-fields.js'
-import { withActivityErrors } from './activity-errors.js'
-import { afterTakeover, releaseLease, thisRollout } from './phases/begin.js'
-import { step } from './steps.js'
+import type { Released } from '../api/activities.ts'
+import { failedOf } from '../api/failures.ts'
+import { withFields } from '../core/findings/further-fields.ts'
+import { withActivityErrors } from './activity-errors.ts'
+import { afterTakeover, releaseLease, thisRollout } from './phases/begin.ts'
+import { step } from './steps.ts'
 
 /** Time limit for the final cleanup of the cluster, in seconds. */
 const RELEASE_SECONDS = 24 * 3600

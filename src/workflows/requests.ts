@@ -9,14 +9,14 @@ import {
   type SetMaxUnavailable,
   setMaxUnavailableUpdate,
   waitingSignal,
-} from '../api/messages.js'
-import { areFields } from '../core/findings/further-fields.js'
-import type { PoolCounts } from '../core/model/batch.js'
-import type { MaxUnavailable } from '../core/model/pool.js'
-import { unavailableClamp } from '../core/pools/budget.js'
-import { startLeftApiServer } from './after-reset.js'
-import type { RolloutState } from './state/rollout-state.js'
-import { handleApprovals } from './steering/approve.js'
+} from '../api/messages.ts'
+import { areFields } from '../core/findings/further-fields.ts'
+import type { PoolCounts } from '../core/model/batch.ts'
+import type { MaxUnavailable } from '../core/model/pool.ts'
+import { unavailableClamp } from '../core/pools/budget.ts'
+import { startLeftApiServer } from './after-reset.ts'
+import type { RolloutState } from './state/rollout-state.ts'
+import { handleApprovals } from './steering/approve.ts'
 
 /**
  * Handles signals, queries and updates. Call it at the start of the workflow, so that early requests do not fail.

@@ -1,13 +1,13 @@
-import { noteTouched } from './change/write-ahead.js'
-import { compensate } from './node/compensate.js'
-import { cordon, preflight } from './node/cordon.js'
-import { emptyNode } from './node/empty-node.js'
-import { hookAfter, hookBeforeDrain } from './node/hooks.js'
-import { restore } from './node/restore.js'
-import type { NodeEnd, RollingNode } from './node/rolling-node.js'
-import { uncordon, verify } from './node/verify.js'
-import { strategyOf } from './strategies/table.js'
-import { noteWorkloads } from './workloads/recovery.js'
+import { noteTouched } from './change/write-ahead.ts'
+import { compensate } from './node/compensate.ts'
+import { cordon, preflight } from './node/cordon.ts'
+import { emptyNode } from './node/empty-node.ts'
+import { hookAfter, hookBeforeDrain } from './node/hooks.ts'
+import { restore } from './node/restore.ts'
+import type { NodeEnd, RollingNode } from './node/rolling-node.ts'
+import { uncordon, verify } from './node/verify.ts'
+import { strategyOf } from './strategies/table.ts'
+import { noteWorkloads } from './workloads/recovery.ts'
 
 /**
  * The life of one node, with every strategy. Each call is one or more steps in Temporal's Web UI.

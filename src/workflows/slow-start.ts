@@ -1,11 +1,11 @@
-import type { Choice } from '../api/workloads.js'
-import { afterDrain, afterNode, saySlowStart } from '../core/choice/slow-start.js'
-import { isDrained, takesDown } from '../core/model/batch.js'
-import { withinRoom } from './choice-room.js'
-import type { RollingNode } from './node/rolling-node.js'
-import { asStepOf } from './node/step-failed.js'
-import type { Rollout } from './rollout.js'
-import { step } from './steps.js'
+import type { Choice } from '../api/workloads.ts'
+import { afterDrain, afterNode, saySlowStart } from '../core/choice/slow-start.ts'
+import { isDrained, takesDown } from '../core/model/batch.ts'
+import { withinRoom } from './choice-room.ts'
+import type { RollingNode } from './node/rolling-node.ts'
+import { asStepOf } from './node/step-failed.ts'
+import type { Rollout } from './rollout.ts'
+import { step } from './steps.ts'
 
 /** Keeps as many of the chosen nodes as the slow start allows. Nodes that only return to service always pass. */
 export function withinSlowStart({ spec, fleet }: Rollout, choice: Choice, inProgress: number): Choice {

@@ -1,9 +1,9 @@
-import type { Healthy, VerifyJob } from '../api/verify-activities.js'
-import type { SpareTurn } from '../core/groups/new-node.js'
-import type { BatchNode } from '../core/model/batch.js'
-import type { Offer } from '../core/model/offer.js'
-import { SharedSteps } from './shared-steps.js'
-import type { RolloutState } from './state/rollout-state.js'
+import type { Healthy, VerifyJob } from '../api/verify-activities.ts'
+import type { SpareTurn } from '../core/groups/new-node.ts'
+import type { BatchNode } from '../core/model/batch.ts'
+import type { Offer } from '../core/model/offer.ts'
+import { SharedSteps } from './shared-steps.ts'
+import type { RolloutState } from './state/rollout-state.ts'
 
 /** The new nodes of a rollout. Several old nodes can wait for the same new nodes, but each is verified only once. */
 export class Spares {

@@ -1,9 +1,9 @@
 // Any client can write the memo, so each of its values is checked.
 
 import { workflowInfo } from '@temporalio/workflow'
-import { areFields, type Fields } from '../core/findings/further-fields.js'
-import type { Reader } from '../core/findings/reader.js'
-import { isShortCommand } from '../core/remedies/again.js'
+import { areFields, type Fields } from '../core/findings/further-fields.ts'
+import type { Reader } from '../core/findings/reader.ts'
+import { isShortCommand } from '../core/remedies/again.ts'
 
 /** Returns the command of noderoll that has started this rollout, with `SPEC` for its file. */
 export function startingCommand(): readonly string[] | undefined {

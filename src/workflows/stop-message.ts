@@ -1,10 +1,10 @@
 import { ActivityFailure, ApplicationFailure, type TemporalFailure } from '@temporalio/common'
 import { isCancellation } from '@temporalio/workflow'
-import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.js'
-import type { RolloutResult } from '../api/results.js'
-import type { Reader } from '../core/findings/reader.js'
-import { nextSteps } from '../core/remedies/again.js'
-import { type Stop, stopLines, stopOf } from '../core/remedies/stop.js'
+import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.ts'
+import type { RolloutResult } from '../api/results.ts'
+import type { Reader } from '../core/findings/reader.ts'
+import { nextSteps } from '../core/remedies/again.ts'
+import { type Stop, stopLines, stopOf } from '../core/remedies/stop.ts'
 
 /** Builds the error of a rollout. Temporal's tools show its message as it is, so each command has a line of its own. */
 export function stopFailure(

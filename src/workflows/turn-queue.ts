@@ -1,5 +1,5 @@
-import type { BatchNode } from '../core/model/batch.js'
-import { SharedSteps } from './shared-steps.js'
+import type { BatchNode } from '../core/model/batch.ts'
+import { SharedSteps } from './shared-steps.ts'
 
 /** The nodes that have their spares, and wait for their turn to drain. */
 export class TurnQueue {

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { type Attempt, attempting } from '../../src/activities/run/attempt.js'
-import { KubernetesApi } from '../../src/providers/kubernetes/client/api.js'
-import { SimulatedMachines } from '../../src/providers/simulated/machines.js'
-import { json, type StandIn, standIn, writeKubeconfig } from '../support/kubernetes/stand-in.js'
+import { type Attempt, attempting } from '../../src/activities/run/attempt.ts'
+import { KubernetesApi } from '../../src/providers/kubernetes/client/api.ts'
+import { SimulatedMachines } from '../../src/providers/simulated/machines.ts'
+import { json, type StandIn, standIn, writeKubeconfig } from '../support/kubernetes/stand-in.ts'
 
 /** The highest allowed value of `drain.parallelEvictions`. */
 const AT_ONCE = 200

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.js'
-import { answer, blackHole, type Verdict } from '../support/proxy.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
-import { waitUntil } from '../support/wait.js'
+import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.ts'
+import { answer, blackHole, type Verdict } from '../support/proxy.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
+import { waitUntil } from '../support/wait.ts'
 
 let bed: DrainBed
 

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { KubeObject } from '../../simulation/kube-api.js'
-import { addBudget, BUDGETS, NODES, PODS, patient } from '../support/kubernetes/bed.js'
-import { answer } from '../support/proxy.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
+import type { KubeObject } from '../../simulation/kube-api.ts'
+import { addBudget, BUDGETS, NODES, PODS, patient } from '../support/kubernetes/bed.ts'
+import { answer } from '../support/proxy.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
 
 const BINDING = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings'
 

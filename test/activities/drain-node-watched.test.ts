@@ -1,13 +1,13 @@
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { noteEmpty } from '../../src/activities/strategies/drain/note-empty.js'
-import { MARK_KEYS } from '../../src/core/marks/marks.js'
-import { createWorld } from '../../src/worker/world.js'
-import { DRAIN_POLICY } from '../support/builders.js'
-import { NODES } from '../support/kubernetes/bed.js'
-import { TEST_ACCESS } from '../support/rollout/access.js'
-import { DrainBed, EXECUTIONS } from '../support/rollout/drain-bed.js'
-import { waitUntil } from '../support/wait.js'
+import { noteEmpty } from '../../src/activities/strategies/drain/note-empty.ts'
+import { MARK_KEYS } from '../../src/core/marks/marks.ts'
+import { createWorld } from '../../src/worker/world.ts'
+import { DRAIN_POLICY } from '../support/builders.ts'
+import { NODES } from '../support/kubernetes/bed.ts'
+import { TEST_ACCESS } from '../support/rollout/access.ts'
+import { DrainBed, EXECUTIONS } from '../support/rollout/drain-bed.ts'
+import { waitUntil } from '../support/wait.ts'
 
 let bed: DrainBed
 

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { PodSelector } from '../../src/core/model/spec.js'
-import { NODES, PODS, patient } from '../support/kubernetes/bed.js'
-import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
-import { waitUntil } from '../support/wait.js'
+import type { PodSelector } from '../../src/core/model/spec.ts'
+import { NODES, PODS, patient } from '../support/kubernetes/bed.ts'
+import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
+import { waitUntil } from '../support/wait.ts'
 
 let bed: DrainBed
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { answer } from '../support/proxy.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
+import { answer } from '../support/proxy.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
 
 const ATTACHMENTS = '/apis/storage.k8s.io/v1/volumeattachments'
 const CLAIMS = '/api/v1/namespaces/default/persistentvolumeclaims'

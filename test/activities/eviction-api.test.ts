@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { KubeAnswer } from '../../simulation/kube-api.js'
-import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
-import { waitUntil } from '../support/wait.js'
+import type { KubeAnswer } from '../../simulation/kube-api.ts'
+import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
+import { waitUntil } from '../support/wait.ts'
 
 // The drain depends on how the API server handles evictions, so these tests check the API server. Only the last test
 // runs noderoll. The titles contain the ids from test/fixtures/drain-verdicts.json.

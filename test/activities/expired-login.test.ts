@@ -1,13 +1,13 @@
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { expect, it } from 'vitest'
-import { startMachine } from '../../src/activities/machine/start-machine.js'
-import { readStatus } from '../../src/activities/monitoring/read-status.js'
-import { readPlan } from '../../src/activities/plan/read-plan.js'
-import { lookForRelease } from '../../src/activities/release/release.js'
-import type { WorkLimit } from '../../src/api/timing.js'
-import type { World } from '../../src/ports/connections.js'
-import { PortError } from '../../src/ports/errors.js'
-import '../support/temporal/quiet-runtime.js'
+import { startMachine } from '../../src/activities/machine/start-machine.ts'
+import { readStatus } from '../../src/activities/monitoring/read-status.ts'
+import { readPlan } from '../../src/activities/plan/read-plan.ts'
+import { lookForRelease } from '../../src/activities/release/release.ts'
+import type { WorkLimit } from '../../src/api/timing.ts'
+import type { World } from '../../src/ports/connections.ts'
+import { PortError } from '../../src/ports/errors.ts'
+import '../support/temporal/quiet-runtime.ts'
 
 const WORLD = {
   executions: {},

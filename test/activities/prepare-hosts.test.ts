@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { withOwnLimit } from '../../src/activities/machine/prepare-hosts.js'
-import type { Attempt } from '../../src/activities/run/attempt.js'
-import { PortError } from '../../src/ports/errors.js'
-import { deadline } from '../support/deadline.js'
+import { withOwnLimit } from '../../src/activities/machine/prepare-hosts.ts'
+import type { Attempt } from '../../src/activities/run/attempt.ts'
+import { PortError } from '../../src/ports/errors.ts'
+import { deadline } from '../support/deadline.ts'
 
 describe('the copy of a release to a host whose turn comes after an hour', () => {
   /** Each lost connection costs a minute, and the limit is ten minutes. */

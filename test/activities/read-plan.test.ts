@@ -1,9 +1,9 @@
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { expect, it } from 'vitest'
-import { readPlan } from '../../src/activities/plan/read-plan.js'
-import type { RolloutSpec } from '../../src/core/model/spec.js'
-import type { World } from '../../src/ports/connections.js'
-import { allowsSlowReads } from '../../src/ports/slow-reads.js'
+import { readPlan } from '../../src/activities/plan/read-plan.ts'
+import type { RolloutSpec } from '../../src/core/model/spec.ts'
+import type { World } from '../../src/ports/connections.ts'
+import { allowsSlowReads } from '../../src/ports/slow-reads.ts'
 
 it('the plan waits for answers that arrive slowly', async () => {
   const read = (signal: AbortSignal): never => {

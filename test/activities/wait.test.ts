@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { attempting } from '../../src/activities/run/attempt.js'
-import { type Seen, timeLimit, type Waiting, waitFor } from '../../src/activities/run/wait.js'
+import { attempting } from '../../src/activities/run/attempt.ts'
+import { type Seen, timeLimit, type Waiting, waitFor } from '../../src/activities/run/wait.ts'
 
 /** Runs `waitFor` inside an activity, as the steps of a rollout do. */
 async function wait<T>(waiting: Pick<Waiting<T>, 'look' | 'watch' | 'leastSeconds'>): Promise<T> {

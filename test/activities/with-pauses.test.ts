@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { asSlice, withPauses } from '../../src/activities/run/with-pauses.js'
-import type { Pausable } from '../../src/core/time/pausable.js'
-import type { Deadline } from '../../src/ports/deadline.js'
+import { asSlice, withPauses } from '../../src/activities/run/with-pauses.ts'
+import type { Pausable } from '../../src/core/time/pausable.ts'
+import type { Deadline } from '../../src/ports/deadline.ts'
 
 /** Without pauses, no timer fires. The calculation then gives up, so that the test can fail. */
 function* calculateUntil(signal: AbortSignal): Pausable<boolean> {

@@ -4,9 +4,9 @@ import { basename, dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { run } from '../../scripts/cache.mjs'
 import { VERSION } from '../../scripts/suites.mjs'
-import { outputOf, UnpackedArchive } from '../support/archive/unpacked-archive.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { installDriver } from '../support/rollout/own-driver.js'
+import { outputOf, UnpackedArchive } from '../support/archive/unpacked-archive.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { installDriver } from '../support/rollout/own-driver.ts'
 
 const archive = new UnpackedArchive()
 beforeAll(() => archive.install())

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../support/open-change/bad-change.js'
-import { runWorkload } from '../support/rollout/batch-pods.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
+import { hasOffering, makeChangeBad } from '../support/open-change/bad-change.ts'
+import { runWorkload } from '../support/rollout/batch-pods.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
 
 describeRollout('noderoll accept without a standing worker', {}, (bed) => {
   let commands: CommandBed

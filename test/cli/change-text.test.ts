@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { acceptText, changeLines, waysOn } from '../../src/cli/output/change-text.js'
-import { foldLines } from '../../src/cli/output/layout.js'
-import { statusText } from '../../src/cli/output/status-text.js'
-import type { ClusterStatus, OpenChange } from '../../src/client/index.js'
-import type { AccountReason } from '../../src/core/account/account.js'
-import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.js'
+import { acceptText, changeLines, waysOn } from '../../src/cli/output/change-text.ts'
+import { foldLines } from '../../src/cli/output/layout.ts'
+import { statusText } from '../../src/cli/output/status-text.ts'
+import type { ClusterStatus, OpenChange } from '../../src/client/index.ts'
+import type { AccountReason } from '../../src/core/account/account.ts'
+import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.ts'
 
 const status = (changes: Partial<ClusterStatus> = {}): ClusterStatus => ({
   ...{ cluster: 'prod', state: 'Alert', holder: null, holderSince: null, lastError: null, capacity: null },

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed } from '../support/rollout/command.js'
-import { compiled } from '../support/run/compiled.js'
-import { Screen } from './screen.js'
-import { ensureShell } from './shells.js'
+import { CommandBed } from '../support/rollout/command.ts'
+import { compiled } from '../support/run/compiled.ts'
+import { Screen } from './screen.ts'
+import { ensureShell } from './shells.ts'
 
 describe('noderoll completion', () => {
   let bed: CommandBed

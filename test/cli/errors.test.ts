@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed, type Ended } from '../support/rollout/command.js'
-import { compiled } from '../support/run/compiled.js'
-import { realTemporal } from '../support/run/parts.js'
-import { freePort } from '../support/run/ports.js'
-import { stubSpec } from '../support/temporal/stub-worker.js'
+import { CommandBed, type Ended } from '../support/rollout/command.ts'
+import { compiled } from '../support/run/compiled.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { freePort } from '../support/run/ports.ts'
+import { stubSpec } from '../support/temporal/stub-worker.ts'
 
 describe('noderoll, with invalid input or without Temporal', () => {
   let temporal: Awaited<ReturnType<typeof realTemporal>>

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
-import { EXIT } from '../../src/cli/output/exit-codes.js'
-import { programWithoutActions } from './program.js'
+import { EXIT } from '../../src/cli/output/exit-codes.ts'
+import { programWithoutActions } from './program.ts'
 
 function helpOf(command: Command): string {
   let help = ''

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed } from '../support/rollout/command.js'
-import { compiled } from '../support/run/compiled.js'
+import { CommandBed } from '../support/rollout/command.ts'
+import { compiled } from '../support/run/compiled.ts'
 
 /** npm installs the compiled file as an executable, which runs only if its first line starts with `#!`. */
 describe('noderoll, started as an installed executable', () => {

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { addJobOptions, readJob } from '../../src/cli/input/job-options.js'
-import { KnownSpec } from '../../src/cli/output/known-spec.js'
+import { addJobOptions, readJob } from '../../src/cli/input/job-options.ts'
+import { KnownSpec } from '../../src/cli/output/known-spec.ts'
 
 const TARGET = { cluster: 'prod', kubernetes: { context: 'prod' }, machines: { provider: 'ssh', nodes: ['a'] } }
 

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { NoderollClient } from '../../src/client/noderoll-client.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { realTemporal } from '../support/run/parts.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import { waitUntil } from '../support/wait.js'
+import { NoderollClient } from '../../src/client/noderoll-client.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const taskQueue = randomUUID()
 const unserved = randomUUID()

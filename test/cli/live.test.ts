@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { CommandBed } from '../support/rollout/command.js'
-import { realTemporal } from '../support/run/parts.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import type { Screen } from './screen.js'
+import { CommandBed } from '../support/rollout/command.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import type { Screen } from './screen.ts'
 
 describe('noderoll, while it watches a rollout in a terminal', () => {
   let bed: CommandBed

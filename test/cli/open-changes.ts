@@ -1,4 +1,4 @@
-import type { Acceptance, OpenChange } from '../../src/client/index.js'
+import type { Acceptance, OpenChange } from '../../src/client/index.ts'
 
 export const OPEN_CHANGE: OpenChange = {
   pool: 'worker',

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { CommanderError } from 'commander'
 import { describe, expect, it } from 'vitest'
-import { programWithoutActions } from './program.js'
+import { programWithoutActions } from './program.ts'
 
 const ROOT = new URL('../../', import.meta.url)
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { createProgram } from '../../src/cli/program.js'
+import { createProgram } from '../../src/cli/program.ts'
 
 /** Returns the noderoll program with commands that do nothing. The program still checks the command line. */
 export function programWithoutActions(): Command {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { progressLines as logLines } from '../../src/cli/output/lines-view.js'
-import { liveText } from '../../src/cli/output/live-text.js'
-import { headline, progressText, shortTime } from '../../src/cli/output/progress-text.js'
-import type { NodeProgress, Progress } from '../../src/core/model/progress.js'
-import { progressMarkdown } from '../../src/core/monitoring/progress-markdown.js'
+import { progressLines as logLines } from '../../src/cli/output/lines-view.ts'
+import { liveText } from '../../src/cli/output/live-text.ts'
+import { headline, progressText, shortTime } from '../../src/cli/output/progress-text.ts'
+import type { NodeProgress, Progress } from '../../src/core/model/progress.ts'
+import { progressMarkdown } from '../../src/core/monitoring/progress-markdown.ts'
 
 const NOW = '2026-11-30T12:00:00.000Z'
 

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { merged, succeeded } from '../support/recipes/demo-bed.js'
-import { expectPrinted } from '../support/recipes/example.js'
-import { type Newcomer, openNewcomer } from '../support/recipes/newcomer.js'
-import { readPage } from '../support/recipes/page.js'
-import { waitUntil } from '../support/wait.js'
+import { merged, succeeded } from '../support/recipes/demo-bed.ts'
+import { expectPrinted } from '../support/recipes/example.ts'
+import { type Newcomer, openNewcomer } from '../support/recipes/newcomer.ts'
+import { readPage } from '../support/recipes/page.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const README = await readFile(new URL('../../README.md', import.meta.url), 'utf8')
 const TEMPORAL = "Run it with Temporal's CLI, SDK and Web UI"

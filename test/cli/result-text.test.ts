@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest'
-import type { RolloutResult } from '../../src/api/results.js'
-import { createOutput } from '../../src/cli/output/output.js'
-import { failureText, resultText } from '../../src/cli/output/result-text.js'
-import { followToEnd } from '../../src/cli/session/follow-rollout.js'
-import { warning } from '../../src/core/findings/finding.js'
-import { ACCEPTANCE, FAILED_CHANGE, OPEN_CHANGE } from './open-changes.js'
+import type { RolloutResult } from '../../src/api/results.ts'
+import { createOutput } from '../../src/cli/output/output.ts'
+import { failureText, resultText } from '../../src/cli/output/result-text.ts'
+import { followToEnd } from '../../src/cli/session/follow-rollout.ts'
+import { warning } from '../../src/core/findings/finding.ts'
+import { ACCEPTANCE, FAILED_CHANGE, OPEN_CHANGE } from './open-changes.ts'
 
 const result = (changes: Partial<RolloutResult>): RolloutResult => ({
   cluster: 'prod',

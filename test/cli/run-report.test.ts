@@ -1,9 +1,9 @@
 import { mkdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { addBudget, runWorkload } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { commandsFor, reportIn } from '../support/rollout/run-commands.js'
+import { addBudget, runWorkload } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { commandsFor, reportIn } from '../support/rollout/run-commands.ts'
 
 const RUN = ['run', '--yes', '--report', 'report.json']
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { commandsFor } from '../support/rollout/run-commands.js'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../support/rollout/run-commands.ts'
 
 describeRollout('noderoll run with its own Temporal server', {}, (bed) => {
   it('leaves a line for each node in a terminal, and no link that has ended with the server', async () => {

@@ -1,6 +1,6 @@
 import { type IPty, spawn } from '@lydell/node-pty'
 import headless from '@xterm/headless'
-import { waitUntil } from '../support/wait.js'
+import { waitUntil } from '../support/wait.ts'
 
 export interface Size {
   readonly cols: number

@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readAnySubject, specPathOf } from '../../src/cli/input/spec-argument.js'
-import { KnownSpec } from '../../src/cli/output/known-spec.js'
+import { readAnySubject, specPathOf } from '../../src/cli/input/spec-argument.ts'
+import { KnownSpec } from '../../src/cli/output/known-spec.ts'
 
 const before = process.cwd()
 let folder: string

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { addBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.js'
-import { RolloutBed } from '../support/rollout/rollout-bed.js'
-import { stockShell } from '../support/temporal/stock-shell.js'
-import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
+import { addBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.ts'
+import { RolloutBed } from '../support/rollout/rollout-bed.ts'
+import { stockShell } from '../support/temporal/stock-shell.ts'
+import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
 
 const ROOT = new URL('../../', import.meta.url)
 const read = (path: string) => readFile(new URL(path, ROOT), 'utf8')

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad, offerings } from '../support/open-change/bad-change.js'
-import { addLateBarePod, PODS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { stockShell } from '../support/temporal/stock-shell.js'
+import { hasOffering, makeChangeBad, offerings } from '../support/open-change/bad-change.ts'
+import { addLateBarePod, PODS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { stockShell } from '../support/temporal/stock-shell.ts'
 
 const RESULT = 'temporal workflow result --workflow-id cluster-rollout/prod'
 /** A part that only the command of this way has. */

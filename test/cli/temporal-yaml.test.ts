@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
-import { connectionSettings } from '../../src/client/connection-settings.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { realTemporal } from '../support/run/parts.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
+import { connectionSettings } from '../../src/client/connection-settings.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
 
 const FILE = fileURLToPath(new URL('../../temporal.yaml', import.meta.url))
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { CommandBed } from '../support/rollout/command.js'
+import { CommandBed } from '../support/rollout/command.ts'
 
 const HEAD = 'cluster: prod\nkubernetes: { context: prod }\n'
 

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ConnectionOptions, connectionSettings } from '../../src/client/connection-settings.js'
+import { type ConnectionOptions, connectionSettings } from '../../src/client/connection-settings.ts'
 
 const YAML = `
 env:

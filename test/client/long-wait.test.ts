@@ -1,8 +1,8 @@
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { NoderollClient } from '../../src/client/index.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
+import { NoderollClient } from '../../src/client/index.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
 
 const TASK_QUEUE = 'long-waits'
 

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection, type WorkflowClientInterceptor } from '@temporalio/client'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { NoderollClient, NoderollError, type RolloutRequest } from '../../src/client/index.js'
-import { realTemporal } from '../support/run/parts.js'
-import { refusing, StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import { waitUntil } from '../support/wait.js'
+import { NoderollClient, NoderollError, type RolloutRequest } from '../../src/client/index.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { refusing, StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describe('the TypeScript client', () => {
   let temporal: Awaited<ReturnType<typeof realTemporal>>

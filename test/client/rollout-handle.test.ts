@@ -1,9 +1,9 @@
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { NoderollClient } from '../../src/client/index.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
-import { waitUntil } from '../support/wait.js'
+import { NoderollClient } from '../../src/client/index.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const TASK_QUEUE = 'handles'
 

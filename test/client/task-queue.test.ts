@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isPolled } from '../../src/client/task-queue.js'
+import { isPolled } from '../../src/client/task-queue.ts'
 
 const START = new Date('2026-01-02T03:00:00Z')
 const before = (seconds: number) => new Date(START.getTime() - seconds * 1000)

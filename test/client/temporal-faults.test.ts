@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { connectClient } from '../../src/client/connect.js'
-import type { ConnectionSettings } from '../../src/client/connection-settings.js'
-import { NoderollClient, NoderollError } from '../../src/client/index.js'
-import { unreachable } from '../../src/client/service-error.js'
-import { temporalError } from '../../src/client/temporal-error.js'
-import { realTemporal } from '../support/run/parts.js'
-import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
-import { TemporalProxy } from '../support/temporal/temporal-proxy.js'
+import { connectClient } from '../../src/client/connect.ts'
+import type { ConnectionSettings } from '../../src/client/connection-settings.ts'
+import { NoderollClient, NoderollError } from '../../src/client/index.ts'
+import { unreachable } from '../../src/client/service-error.ts'
+import { temporalError } from '../../src/client/temporal-error.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.ts'
+import { TemporalProxy } from '../support/temporal/temporal-proxy.ts'
 
 describe('errors from Temporal', () => {
   it.each(

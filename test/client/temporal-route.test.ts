@@ -3,11 +3,11 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { NativeConnection } from '@temporalio/worker'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
-import { connectClient } from '../../src/client/connect.js'
-import type { ConnectionSettings } from '../../src/client/connection-settings.js'
-import { routeToTemporal, workerOptions } from '../../src/client/temporal-route.js'
-import { realTemporal } from '../support/run/parts.js'
-import { tunnelProxy } from '../support/tunnel-proxy.js'
+import { connectClient } from '../../src/client/connect.ts'
+import type { ConnectionSettings } from '../../src/client/connection-settings.ts'
+import { routeToTemporal, workerOptions } from '../../src/client/temporal-route.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { tunnelProxy } from '../support/tunnel-proxy.ts'
 
 beforeEach(() => {
   for (const name of [

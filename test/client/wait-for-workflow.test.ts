@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
 import { NativeConnection, Worker } from '@temporalio/worker'
 import { expect, it, onTestFinished } from 'vitest'
-import { waitForWorkflow } from '../../src/client/wait-for-workflow.js'
-import { realTemporal } from '../support/run/parts.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
-import '../support/temporal/quiet-runtime.js'
-import { stubSpec } from '../support/temporal/stub-worker.js'
-import { waitUntil } from '../support/wait.js'
+import { waitForWorkflow } from '../../src/client/wait-for-workflow.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
+import '../support/temporal/quiet-runtime.ts'
+import { stubSpec } from '../support/temporal/stub-worker.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const PAST_THE_LIMIT = { limitMs: 0, onWait: () => undefined }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { KUBELET_KUBECONFIG } from '../support/cluster/host-setup.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { KUBELET_KUBECONFIG } from '../support/cluster/host-setup.ts'
 
 // This kubelet passes its own health check, and its Node stays Ready for most of a minute.
 it('restores the first node if its kubelet cannot reach the API server', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { CONTAINERD_CONFIG, PROXY_KUBECONFIG } from '../support/cluster/host-setup.js'
-import type { NewFile } from '../support/cluster/release.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { CONTAINERD_CONFIG, PROXY_KUBECONFIG } from '../support/cluster/host-setup.ts'
+import type { NewFile } from '../support/cluster/release.ts'
 
 const FAULTS: [fault: string, service: string, file: NewFile, reason: RegExp][] = [
   [

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { addDns } from '../support/cluster/cluster-dns.js'
-import { podsOnRebootedNodes } from '../support/cluster/exposed-pods.js'
-import type { Spec } from '../support/cluster/installation.js'
-import { addOverlay, blockOverlay, unblockOverlay } from '../support/cluster/overlay.js'
-import { underTraffic } from '../support/cluster/traffic.js'
-import { WEB } from '../support/cluster/workloads.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { addDns } from '../support/cluster/cluster-dns.ts'
+import { podsOnRebootedNodes } from '../support/cluster/exposed-pods.ts'
+import type { Spec } from '../support/cluster/installation.ts'
+import { addOverlay, blockOverlay, unblockOverlay } from '../support/cluster/overlay.ts'
+import { underTraffic } from '../support/cluster/traffic.ts'
+import { WEB } from '../support/cluster/workloads.ts'
 
 it('keeps applications off a node whose firewall blocks the overlay, and finishes after the repair', async () => {
   const bed = await ClusterBed.open()

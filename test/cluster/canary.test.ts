@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { CONTAINERD_CONFIG } from '../support/cluster/host-setup.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { CONTAINERD_CONFIG } from '../support/cluster/host-setup.ts'
 
 it('fails the soak of a canary that breaks only under pods, and changes no second node', async () => {
   const bed = await ClusterBed.open()

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { run } from '../../scripts/cache.mjs'
-import { EXIT } from '../../src/cli/output/exit-codes.js'
-import { installOperator, OperatedDatabase } from '../support/cluster/cloudnative-pg.js'
-import type { Cluster } from '../support/cluster/cluster.js'
-import { openDatabaseBed, sayWrites } from '../support/cluster/database-bed.js'
-import { startWriting } from '../support/cluster/database-client.js'
-import { MEMORY_MIB } from '../support/cluster/host-cloud.js'
-import { NODES } from '../support/cluster/real-cluster.js'
+import { EXIT } from '../../src/cli/output/exit-codes.ts'
+import { installOperator, OperatedDatabase } from '../support/cluster/cloudnative-pg.ts'
+import type { Cluster } from '../support/cluster/cluster.ts'
+import { openDatabaseBed, sayWrites } from '../support/cluster/database-bed.ts'
+import { startWriting } from '../support/cluster/database-client.ts'
+import { MEMORY_MIB } from '../support/cluster/host-cloud.ts'
+import { NODES } from '../support/cluster/real-cluster.ts'
 
 /**
  * The operator makes no switchover while a replica is on the primary's node. So a drain of w-1 that insists on the

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { BUSYBOX_IMAGE, UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { printCrashes } from '../../src/local/crash-logs.js'
-import { tellCrashes } from '../../src/ports/crashes.js'
-import { KUBELET_CLIENT } from '../support/cluster/credentials.js'
-import { PATIENTLY, RealCluster } from '../support/cluster/real-cluster.js'
-import { waitUntil } from '../support/wait.js'
+import { printCrashes } from '../../src/local/crash-logs.ts'
+import { tellCrashes } from '../../src/ports/crashes.ts'
+import { KUBELET_CLIENT } from '../support/cluster/credentials.ts'
+import { PATIENTLY, RealCluster } from '../support/cluster/real-cluster.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const POD = '/api/v1/namespaces/default/pods/shop'
 const CRASH = {

@@ -1,9 +1,9 @@
 import { it } from 'vitest'
-import { EXIT } from '../../src/cli/output/exit-codes.js'
-import { PATIENTLY } from '../support/cluster/cluster.js'
-import { APPS, type KarpenterBed, openKarpenterBed, POOL } from '../support/karpenter/karpenter-bed.js'
-import type { Ended } from '../support/rollout/command.js'
-import { waitUntil } from '../support/wait.js'
+import { EXIT } from '../../src/cli/output/exit-codes.ts'
+import { PATIENTLY } from '../support/cluster/cluster.ts'
+import { APPS, type KarpenterBed, openKarpenterBed, POOL } from '../support/karpenter/karpenter-bed.ts'
+import type { Ended } from '../support/rollout/command.ts'
+import { waitUntil } from '../support/wait.ts'
 
 async function capAndMove({ kubectl, commands }: KarpenterBed, ...options: string[]): Promise<Ended> {
   await kubectl('patch', 'nodepool', 'old', '--type=merge', '-p', '{"spec":{"limits":{"cpu":"0"}}}')

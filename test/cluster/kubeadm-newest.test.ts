@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import { NEWEST_UPGRADE } from '../../scripts/programs/kubeadm/programs.mjs'
-import { AGENT } from '../support/cluster/workloads.js'
-import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.js'
-import { KubeadmCluster } from '../support/kubeadm/kubeadm-cluster.js'
-import type { Ended } from '../support/rollout/command.js'
+import { AGENT } from '../support/cluster/workloads.ts'
+import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.ts'
+import { KubeadmCluster } from '../support/kubeadm/kubeadm-cluster.ts'
+import type { Ended } from '../support/rollout/command.ts'
 
 const HOUR_MS = 3_600_000
 const NODES = ['c-1', 'w-1']

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
-import { isReady, PATIENTLY } from '../support/cluster/cluster.js'
-import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.js'
-import { KubeadmCluster } from '../support/kubeadm/kubeadm-cluster.js'
-import type { Ended } from '../support/rollout/command.js'
-import { waitUntil } from '../support/wait.js'
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
+import { isReady, PATIENTLY } from '../support/cluster/cluster.ts'
+import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.ts'
+import { KubeadmCluster } from '../support/kubeadm/kubeadm-cluster.ts'
+import type { Ended } from '../support/rollout/command.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const HOUR_MS = 3_600_000
 const RECIPE = new URL('../../recipes/kubeadm', import.meta.url)

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { WEB } from '../support/cluster/workloads.js'
-import { KUBERNETES_SOURCE, SYSTEM_PACKAGE } from '../support/kubeadm/host-setup.js'
-import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.js'
-import { CONTROL_NODES, KubeadmCluster, WORKERS } from '../support/kubeadm/kubeadm-cluster.js'
-import { repositoryUrl } from '../support/kubeadm/mirror.js'
-import { readPage, taskOf } from '../support/recipes/page.js'
+import { WEB } from '../support/cluster/workloads.ts'
+import { KUBERNETES_SOURCE, SYSTEM_PACKAGE } from '../support/kubeadm/host-setup.ts'
+import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.ts'
+import { CONTROL_NODES, KubeadmCluster, WORKERS } from '../support/kubeadm/kubeadm-cluster.ts'
+import { repositoryUrl } from '../support/kubeadm/mirror.ts'
+import { readPage, taskOf } from '../support/recipes/page.ts'
 
 const HOUR_MS = 3_600_000
 const NODES = [...CONTROL_NODES, ...WORKERS]

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { addDns } from '../support/cluster/cluster-dns.js'
-import { addOverlay, dropLargePackets } from '../support/cluster/overlay.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { addDns } from '../support/cluster/cluster-dns.ts'
+import { addOverlay, dropLargePackets } from '../support/cluster/overlay.ts'
 
 it('passes a healthy node, and stops at one whose overlay drops large packets', async () => {
   const bed = await ClusterBed.open()

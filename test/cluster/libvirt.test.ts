@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { isReady } from '../support/cluster/cluster.js'
-import { WORKER } from '../support/cluster/credentials.js'
-import { LOCAL, OVER_SSH } from '../support/libvirt/hypervisor.js'
-import { DOMAINS, EMULATED, VmCluster } from '../support/libvirt/vm-cluster.js'
-import { CommandBed, type CommandProcess } from '../support/rollout/command.js'
-import { temporalCli } from '../support/rollout/local-commands.js'
-import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
-import { waitUntil } from '../support/wait.js'
+import { isReady } from '../support/cluster/cluster.ts'
+import { WORKER } from '../support/cluster/credentials.ts'
+import { LOCAL, OVER_SSH } from '../support/libvirt/hypervisor.ts'
+import { DOMAINS, EMULATED, VmCluster } from '../support/libvirt/vm-cluster.ts'
+import { CommandBed, type CommandProcess } from '../support/rollout/command.ts'
+import { temporalCli } from '../support/rollout/local-commands.ts'
+import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const cluster = new VmCluster()
 const { hypervisor } = cluster

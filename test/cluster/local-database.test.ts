@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { isReady } from '../support/cluster/cluster.js'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { allowStartFirst } from '../support/cluster/installation.js'
-import type { Workload } from '../support/cluster/workloads.js'
-import { onlyWhere } from '../support/rollout/local-volumes.js'
-import { controller, withVolume } from '../support/rollout/tied-pods.js'
+import { isReady } from '../support/cluster/cluster.ts'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { allowStartFirst } from '../support/cluster/installation.ts'
+import type { Workload } from '../support/cluster/workloads.ts'
+import { onlyWhere } from '../support/rollout/local-volumes.ts'
+import { controller, withVolume } from '../support/rollout/tied-pods.ts'
 
 const DB: Workload = { name: 'db', replicas: 1, startSeconds: 0, claim: 'data' }
 const SHOP: Workload = { name: 'shop', replicas: 1, startSeconds: 10 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
 
 it('reboots every node once over SSH without a lost request of the replicated service', async () => {
   const bed = await ClusterBed.open()

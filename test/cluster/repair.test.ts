@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { KUBELET_KUBECONFIG } from '../support/cluster/host-setup.js'
-import { isReady, NODES, PATIENTLY } from '../support/cluster/real-cluster.js'
-import { specOfRelease } from '../support/cluster/release.js'
-import { waitUntil } from '../support/wait.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { KUBELET_KUBECONFIG } from '../support/cluster/host-setup.ts'
+import { isReady, NODES, PATIENTLY } from '../support/cluster/real-cluster.ts'
+import { specOfRelease } from '../support/cluster/release.ts'
+import { waitUntil } from '../support/wait.ts'
 
 it('repairs kubelets that another tool has broken, if the spec tolerates unready nodes', async () => {
   const bed = await ClusterBed.open()

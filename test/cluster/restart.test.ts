@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { MEMORY_MIB } from '../support/cluster/host-cloud.js'
-import { resizeTo } from '../support/cluster/installation.js'
-import { NODES } from '../support/cluster/real-cluster.js'
-import { SINGLE } from '../support/cluster/workloads.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { MEMORY_MIB } from '../support/cluster/host-cloud.ts'
+import { resizeTo } from '../support/cluster/installation.ts'
+import { NODES } from '../support/cluster/real-cluster.ts'
+import { SINGLE } from '../support/cluster/workloads.ts'
 
 it('restarts every node with more memory without a lost request of the replicated service', async () => {
   const bed = await ClusterBed.open()

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
 import { ensurePostgresImage, POSTGRES_IMAGE } from '../../scripts/programs/postgres-images.mjs'
-import type { Cluster } from '../support/cluster/cluster.js'
+import type { Cluster } from '../support/cluster/cluster.ts'
 import {
   addSharedVolume,
   openDatabaseBed,
   SHARED_FOLDER,
   sayWrites,
   VOLUME_SIZE,
-} from '../support/cluster/database-bed.js'
-import { startWriting } from '../support/cluster/database-client.js'
-import { MEMORY_MIB } from '../support/cluster/host-cloud.js'
-import type { Workload } from '../support/cluster/workloads.js'
+} from '../support/cluster/database-bed.ts'
+import { startWriting } from '../support/cluster/database-client.ts'
+import { MEMORY_MIB } from '../support/cluster/host-cloud.ts'
+import type { Workload } from '../support/cluster/workloads.ts'
 
 const PORT = 5432
 /** Each server is process 1 of its container, so it takes the lock file of another server for an old one of its own. */

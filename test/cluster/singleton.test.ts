@@ -1,7 +1,7 @@
 // A program without a probe or a writable volume, which ends if another copy has its lock.
 import { expect, it } from 'vitest'
 import { ensurePostgresImage, POSTGRES_IMAGE } from '../../scripts/programs/postgres-images.mjs'
-import { openDatabaseBed, SHARED_FOLDER } from '../support/cluster/database-bed.js'
+import { openDatabaseBed, SHARED_FOLDER } from '../support/cluster/database-bed.ts'
 
 /** A read-only file stands in for a lock elsewhere, such as a replication slot or the session of a bot. */
 const PROGRAM = `

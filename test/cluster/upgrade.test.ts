@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { BIN } from '../support/cluster/host-setup.js'
-import { NODES } from '../support/cluster/real-cluster.js'
-import { programFiles, specOfRelease } from '../support/cluster/release.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { BIN } from '../support/cluster/host-setup.ts'
+import { NODES } from '../support/cluster/real-cluster.ts'
+import { programFiles, specOfRelease } from '../support/cluster/release.ts'
 
 it('upgrades containerd, the kubelet and kube-proxy without a lost request', async () => {
   const bed = await ClusterBed.open()

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { DISRUPTIVE_UPGRADE, ensureClusterPrograms, UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
-import { ClusterBed } from '../support/cluster/cluster-bed.js'
-import { BIN } from '../support/cluster/host-setup.js'
-import { NODES } from '../support/cluster/real-cluster.js'
-import { programFiles, specOfRelease } from '../support/cluster/release.js'
-import { AGENT, WEB, type Workload } from '../support/cluster/workloads.js'
+import { ClusterBed } from '../support/cluster/cluster-bed.ts'
+import { BIN } from '../support/cluster/host-setup.ts'
+import { NODES } from '../support/cluster/real-cluster.ts'
+import { programFiles, specOfRelease } from '../support/cluster/release.ts'
+import { AGENT, WEB, type Workload } from '../support/cluster/workloads.ts'
 
 it('drains before a new minor version of the kubelet restarts slow pods', async () => {
   const bed = await ClusterBed.open(DISRUPTIVE_UPGRADE, { ...WEB, startSeconds: 20 })

@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { outOfService, stops } from '../rollout/temporal/scenes.js'
-import { useNewImage } from '../support/azure/new-image.js'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { offerings } from '../support/open-change/bad-change.js'
-import { RolloutBed } from '../support/rollout/rollout-bed.js'
-import { makeNotReady } from '../support/rollout/story-world.js'
-import { untilHold } from '../support/steering/holds.js'
-import { startTemporal } from '../support/temporal/temporal.js'
-import { waitUntil } from '../support/wait.js'
-import { LAST_RELEASE } from './releases.js'
+import { outOfService, stops } from '../rollout/temporal/scenes.ts'
+import { useNewImage } from '../support/azure/new-image.ts'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { offerings } from '../support/open-change/bad-change.ts'
+import { RolloutBed } from '../support/rollout/rollout-bed.ts'
+import { makeNotReady } from '../support/rollout/story-world.ts'
+import { untilHold } from '../support/steering/holds.ts'
+import { startTemporal } from '../support/temporal/temporal.ts'
+import { waitUntil } from '../support/wait.ts'
+import { LAST_RELEASE } from './releases.ts'
 import {
   beginAndKill,
   describeUpgrade,
@@ -21,7 +21,7 @@ import {
   ONE_BY_ONE,
   PATIENT,
   startWorkerOf,
-} from './upgrade-bed.js'
+} from './upgrade-bed.ts'
 
 describeUpgrade('the hand-over of a run of', LAST_RELEASE, (bed) => {
   const azure = new NoticeBed(bed)

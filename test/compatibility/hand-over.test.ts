@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { NoderollClient } from '../../src/client/index.js'
-import { outOfService, stops } from '../rollout/temporal/scenes.js'
-import { offerings } from '../support/open-change/bad-change.js'
-import { addBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { allowDrain, cordonedNodes, drainSpec, withEmptyDir } from '../support/rollout/drain-shell.js'
-import { place } from '../support/rollout/placed-pods.js'
-import { runsFrom } from '../support/temporal/started-workflows.js'
-import { waitUntil } from '../support/wait.js'
-import { LAST_RELEASE } from './releases.js'
+import { NoderollClient } from '../../src/client/index.ts'
+import { outOfService, stops } from '../rollout/temporal/scenes.ts'
+import { offerings } from '../support/open-change/bad-change.ts'
+import { addBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { allowDrain, cordonedNodes, drainSpec, withEmptyDir } from '../support/rollout/drain-shell.ts'
+import { place } from '../support/rollout/placed-pods.ts'
+import { runsFrom } from '../support/temporal/started-workflows.ts'
+import { waitUntil } from '../support/wait.ts'
+import { LAST_RELEASE } from './releases.ts'
 import {
   beginAndKill,
   connectionFlags,
@@ -22,7 +22,7 @@ import {
   ONE_BY_ONE,
   startWorkerOf,
   untilPaused,
-} from './upgrade-bed.js'
+} from './upgrade-bed.ts'
 
 // 0.3.0 had another workflow, and other names for its activities.
 for (const release of ['d6cf829c', LAST_RELEASE] as const)

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { withFileLock } from '../../src/local/processes.js'
-import { Signatures } from '../../src/local/signatures.js'
-import { storedTarget } from '../../src/local/stored-target.js'
-import { releasesFrom } from './releases.js'
+import { withFileLock } from '../../src/local/processes.ts'
+import { Signatures } from '../../src/local/signatures.ts'
+import { storedTarget } from '../../src/local/stored-target.ts'
+import { releasesFrom } from './releases.ts'
 
 describe.each(releasesFrom('65650164'))('the state folder of the release %s', (release) => {
   const { files, cluster, context, signed } = JSON.parse(

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { CRASHES, Living } from '../rollout/living/living.js'
-import { hasOffering, makeChangeBad } from '../support/open-change/bad-change.js'
-import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
-import { LAST_RELEASE } from './releases.js'
+import { CRASHES, Living } from '../rollout/living/living.ts'
+import { hasOffering, makeChangeBad } from '../support/open-change/bad-change.ts'
+import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.ts'
+import { LAST_RELEASE } from './releases.ts'
 import {
   beginAndKill,
   describeUpgrade,
@@ -11,7 +11,7 @@ import {
   handedOver,
   PATIENT,
   startWorkerOf,
-} from './upgrade-bed.js'
+} from './upgrade-bed.ts'
 
 const RESIZE = { ...PATIENT, pools: { worker: { offering: 'large' } }, workloads: { timeout: '20s' } }
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { embeddedApi } from '../../demo/api.js'
-import { ApplicationWatch, isReady, PODS, sayAvailability } from '../../demo/applications.js'
-import { Cleanup } from '../../demo/cleanup.js'
-import { areAllBack, sayOutages } from '../../demo/home/outages.js'
-import { KubeApi } from '../../simulation/kube-api.js'
-import { createWorkloads } from '../../simulation/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { embeddedApi } from '../../demo/api.ts'
+import { ApplicationWatch, isReady, PODS, sayAvailability } from '../../demo/applications.ts'
+import { Cleanup } from '../../demo/cleanup.ts'
+import { areAllBack, sayOutages } from '../../demo/home/outages.ts'
+import { KubeApi } from '../../simulation/kube-api.ts'
+import { createWorkloads } from '../../simulation/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 let cleanup: Cleanup
 let api: KubeApi

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
-import { rowsOf } from '../../src/cli/output/layout.js'
-import { CommandProcess } from '../support/rollout/command.js'
-import { waitUntil } from '../support/wait.js'
+import { rowsOf } from '../../src/cli/output/layout.ts'
+import { CommandProcess } from '../support/rollout/command.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const WITHOUT_ROOT = 'data:text/javascript,if (process.getuid() === 0) process.setuid(65534)'
 let folder: string

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { startHetzner } from '../support/hetzner/hetzner-platform.js'
-import { prepareRollouts } from '../support/platforms/faults.js'
-import { expectInService } from '../support/platforms/nodes-on-platform.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { startHetzner } from '../support/hetzner/hetzner-platform.ts'
+import { prepareRollouts } from '../support/platforms/faults.ts'
+import { expectInService } from '../support/platforms/nodes-on-platform.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
 
 const DONE = { kind: 'completed', result: { outcome: 'done' } }
 

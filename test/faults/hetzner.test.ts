@@ -1,4 +1,4 @@
-import { startHetzner } from '../support/hetzner/hetzner-platform.js'
-import { describeFaults } from '../support/platforms/faults.js'
+import { startHetzner } from '../support/hetzner/hetzner-platform.ts'
+import { describeFaults } from '../support/platforms/faults.ts'
 
 describeFaults('a rollout on Hetzner Cloud', startHetzner)

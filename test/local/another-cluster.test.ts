@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { runInit } from '../support/installers/first-user.js'
-import { startOnHetzner } from '../support/installers/layout.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { runInit } from '../support/installers/first-user.ts'
+import { startOnHetzner } from '../support/installers/layout.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
 
 describeRollout('a spec from init for a context named default', { judgesItself: true }, (bed) => {
   it('CKS-00 refuses another cluster before its first rollout, and takes a rebuilt one as advised', async () => {

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { CommandBed } from '../support/rollout/command.js'
-import { temporalCli } from '../support/rollout/local-commands.js'
-import { RolloutBed } from '../support/rollout/rollout-bed.js'
-import { realTemporal } from '../support/run/parts.js'
-import { freePort } from '../support/run/ports.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
-import { withDefaultPortAt } from '../support/temporal/default-port.js'
+import { CommandBed } from '../support/rollout/command.ts'
+import { temporalCli } from '../support/rollout/local-commands.ts'
+import { RolloutBed } from '../support/rollout/rollout-bed.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { freePort } from '../support/run/ports.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
+import { withDefaultPortAt } from '../support/temporal/default-port.ts'
 
 let bed: RolloutBed
 

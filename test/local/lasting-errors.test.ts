@@ -2,12 +2,12 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { expect, it, onTestFinished } from 'vitest'
-import { isAlive } from '../../src/local/processes.js'
-import { json, standIn, writeKubeconfig } from '../support/kubernetes/stand-in.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { temporalCli } from '../support/rollout/local-commands.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
-import { waitUntil } from '../support/wait.js'
+import { isAlive } from '../../src/local/processes.ts'
+import { json, standIn, writeKubeconfig } from '../support/kubernetes/stand-in.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { temporalCli } from '../support/rollout/local-commands.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
+import { waitUntil } from '../support/wait.ts'
 
 async function commandsFor(server: string, user?: (folder: string) => object): Promise<CommandBed> {
   const commands = await CommandBed.open({

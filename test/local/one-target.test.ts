@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { checkRollout } from '../../src/client/check-request.js'
-import { ownQueue } from '../../src/local/own-queue.js'
-import type { Executions } from '../../src/ports/executions.js'
-import { worldOfOneTarget } from '../../src/worker/one-target.js'
+import { checkRollout } from '../../src/client/check-request.ts'
+import { ownQueue } from '../../src/local/own-queue.ts'
+import type { Executions } from '../../src/ports/executions.ts'
+import { worldOfOneTarget } from '../../src/worker/one-target.ts'
 
 const kubernetes = { kubeconfig: 'prod.kubeconfig', context: 'prod' }
 const machines = { provider: 'ssh', inventory: 'hosts.ini', release: 'release' }

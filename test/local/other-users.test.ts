@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { Client, Connection } from '@temporalio/client'
 import { expect, it, onTestFinished } from 'vitest'
-import { runningDevServer, WITHOUT_PROXY } from '../../src/local/dev-server.js'
-import { offerings } from '../support/open-change/bad-change.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { commandsFor } from '../support/rollout/run-commands.js'
-import { freePort } from '../support/run/ports.js'
+import { runningDevServer, WITHOUT_PROXY } from '../../src/local/dev-server.ts'
+import { offerings } from '../support/open-change/bad-change.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../support/rollout/run-commands.ts'
+import { freePort } from '../support/run/ports.ts'
 
 describeRollout('a client of the local server without the state folder', {}, (bed) => {
   it('can neither approve nor start a job, and its owner can', async () => {

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Connection } from '@temporalio/client'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
-import { whyUnreachable } from '../../src/client/why-unreachable.js'
-import { type DevServer, WITHOUT_PROXY } from '../../src/local/dev-server.js'
-import { withSharedServer } from '../../src/local/shared-server.js'
-import { makeStatePrivate } from '../../src/local/state-folder.js'
-import { temporalCli } from '../support/rollout/local-commands.js'
+import { whyUnreachable } from '../../src/client/why-unreachable.ts'
+import { type DevServer, WITHOUT_PROXY } from '../../src/local/dev-server.ts'
+import { withSharedServer } from '../../src/local/shared-server.ts'
+import { makeStatePrivate } from '../../src/local/state-folder.ts'
+import { temporalCli } from '../support/rollout/local-commands.ts'
 
 let folder: string
 

@@ -1,8 +1,8 @@
 import { chmod, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { commandsFor } from '../support/rollout/run-commands.js'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../support/rollout/run-commands.ts'
 
 /** Only the code under test sees a Mac, because Temporal's SDK must load the library of the real platform. */
 const AS_MAC = `const { platform } = process

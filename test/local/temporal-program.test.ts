@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { run } from '../../scripts/cache.mjs'
-import { temporalProgram } from '../../src/local/temporal-program.js'
+import { temporalProgram } from '../../src/local/temporal-program.ts'
 
 const PLATFORMS = ['linux_amd64', 'linux_arm64', 'darwin_amd64', 'darwin_arm64']
 let folder: string

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { outputOf } from '../support/archive/unpacked-archive.js'
-import { ownerOfBothSpecs } from '../support/installers/two-specs.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { outputOf } from '../support/archive/unpacked-archive.ts'
+import { ownerOfBothSpecs } from '../support/installers/two-specs.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
 
 const CONTROL = { 'c-1': 'cx23', 'c-2': 'cx23', 'c-3': 'cx23' }
 const OLD = ['cx23', 'cx23', 'cx23', 'cx23', 'cx43']

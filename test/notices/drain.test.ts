@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
-import { cordon, expectAsFound, found } from '../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, BUDGETS, evictions, podsOf } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { beforeNth } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.ts'
+import { cordon, expectAsFound, found } from '../support/rollout/batch-nodes.ts'
+import { addBarePod, addBudget, BUDGETS, evictions, podsOf } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describeRollout('the drain for a notice', {}, (bed) => {
   const azure = new NoticeBed(bed)

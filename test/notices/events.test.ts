@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { NoderollClient } from '../../src/client/index.js'
-import { startReceiver } from '../support/endpoints/receiver.js'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { expectAsFound, found, patchNode, untilEvent } from '../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { beforeNth } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { NoderollClient } from '../../src/client/index.ts'
+import { startReceiver } from '../support/endpoints/receiver.ts'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { expectAsFound, found, patchNode, untilEvent } from '../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describeRollout('the events that Azure announces', {}, (bed) => {
   const azure = new NoticeBed(bed)

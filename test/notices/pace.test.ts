@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { PODS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { fewestAvailable, place } from '../support/rollout/placed-pods.js'
-import { waitUntil } from '../support/wait.js'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { PODS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { fewestAvailable, place } from '../support/rollout/placed-pods.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describeRollout('the pace of a drain for a notice', {}, (bed) => {
   const azure = new NoticeBed(bed)

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { cancelSignal, pauseSignal } from '../../src/api/messages.js'
-import { useNewImage } from '../support/azure/new-image.js'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { expectAsFound, found } from '../support/rollout/batch-nodes.js'
-import { addBudget } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { beforeNth } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { cancelSignal, pauseSignal } from '../../src/api/messages.ts'
+import { useNewImage } from '../support/azure/new-image.ts'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { expectAsFound, found } from '../support/rollout/batch-nodes.ts'
+import { addBudget } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describeRollout('notices during a rollout', {}, (bed) => {
   const azure = new NoticeBed(bed)

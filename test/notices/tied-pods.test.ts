@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { fewestAvailable } from '../support/rollout/placed-pods.js'
-import { placeApplication, placeDatabase } from '../support/rollout/tied-pods.js'
-import { waitUntil } from '../support/wait.js'
+import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { fewestAvailable } from '../support/rollout/placed-pods.ts'
+import { placeApplication, placeDatabase } from '../support/rollout/tied-pods.ts'
+import { waitUntil } from '../support/wait.ts'
 
 describeRollout('a notice for a node with a tied pod', {}, (bed) => {
   const azure = new NoticeBed(bed)

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../src/core/model/machine.js'
-import type { Deadline } from '../../src/ports/deadline.js'
-import { PortError, type PortErrorKind } from '../../src/ports/errors.js'
-import type { Machines, Operation, OperationState, Power, Resize } from '../../src/ports/machines.js'
-import { aChange } from '../support/builders.js'
-import { deadline } from '../support/deadline.js'
-import { whileCollecting } from '../support/garbage.js'
-import { waitUntil } from '../support/wait.js'
+import type { Machine } from '../../src/core/model/machine.ts'
+import type { Deadline } from '../../src/ports/deadline.ts'
+import { PortError, type PortErrorKind } from '../../src/ports/errors.ts'
+import type { Machines, Operation, OperationState, Power, Resize } from '../../src/ports/machines.ts'
+import { aChange } from '../support/builders.ts'
+import { deadline } from '../support/deadline.ts'
+import { whileCollecting } from '../support/garbage.ts'
+import { waitUntil } from '../support/wait.ts'
 
 /** The provider to test, and a real or simulated cloud with one running machine. */
 interface AnyMachinesUnderTest {

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { SimulatedCloud } from '../../simulation/cloud/cloud.js'
-import type { SimulatedEtcdMember } from '../../simulation/cloud/cloud-state.js'
-import { whyNoQuorum } from '../../src/core/cluster/quorum.js'
-import type { EtcdMember } from '../../src/core/model/etcd.js'
-import { SimulatedControlPlane } from '../../src/providers/simulated/control-plane.js'
-import { signal } from './machines-contract.js'
+import { SimulatedCloud } from '../../simulation/cloud/cloud.ts'
+import type { SimulatedEtcdMember } from '../../simulation/cloud/cloud-state.ts'
+import { whyNoQuorum } from '../../src/core/cluster/quorum.ts'
+import type { EtcdMember } from '../../src/core/model/etcd.ts'
+import { SimulatedControlPlane } from '../../src/providers/simulated/control-plane.ts'
+import { signal } from './machines-contract.ts'
 
 const NAMES = ['c-1', 'c-2', 'c-3']
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { SimulatedCloud } from '../../simulation/cloud/cloud.js'
-import type { FaultEffect } from '../../simulation/cloud/faults.js'
-import { PortError } from '../../src/ports/errors.js'
-import { SimulatedMachines } from '../../src/providers/simulated/machines.js'
-import { simulatedOptions } from '../../src/providers/simulated/schema.js'
-import { aChange } from '../support/builders.js'
+import { SimulatedCloud } from '../../simulation/cloud/cloud.ts'
+import type { FaultEffect } from '../../simulation/cloud/faults.ts'
+import { PortError } from '../../src/ports/errors.ts'
+import { SimulatedMachines } from '../../src/providers/simulated/machines.ts'
+import { simulatedOptions } from '../../src/providers/simulated/schema.ts'
+import { aChange } from '../support/builders.ts'
 import {
   affinityContract,
   ended,
@@ -13,7 +13,7 @@ import {
   machinesContract,
   signal,
   theMachine,
-} from './machines-contract.js'
+} from './machines-contract.ts'
 
 const GROUPS = [
   { name: 'rack-a', explicitDedication: false },

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { creatingPatch, type PodObject } from '../../simulation/kubelets/pod-object.js'
-import { BED, CRASHES, Living, REBOOT, RESIZE } from '../rollout/living/living.js'
-import { PODS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { fewestAvailable, followPods, place } from '../support/rollout/placed-pods.js'
+import { creatingPatch, type PodObject } from '../../simulation/kubelets/pod-object.ts'
+import { BED, CRASHES, Living, REBOOT, RESIZE } from '../rollout/living/living.ts'
+import { PODS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { fewestAvailable, followPods, place } from '../support/rollout/placed-pods.ts'
 
 const SHORT = { workloads: { timeout: '8s' }, drain: { timeout: '24s' }, verify: { timeout: '10s', settle: 0 } }
 

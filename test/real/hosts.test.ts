@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { SimulatedHosts } from '../../simulation/hosts/simulated-hosts.js'
-import { startHosts } from '../support/ssh/start-hosts.js'
+import type { SimulatedHosts } from '../../simulation/hosts/simulated-hosts.ts'
+import { startHosts } from '../support/ssh/start-hosts.ts'
 
 let hosts: SimulatedHosts
 

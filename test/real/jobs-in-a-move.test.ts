@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { sayEnd } from '../support/open-change/ends.js'
-import { PODS, podsOf } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { allowDrain, drainSpec, startTwoPools } from '../support/rollout/drain-shell.js'
-import { serving } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { sayEnd } from '../support/open-change/ends.ts'
+import { PODS, podsOf } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { allowDrain, drainSpec, startTwoPools } from '../support/rollout/drain-shell.ts'
+import { serving } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const BATCH = '/apis/batch/v1/namespaces/default'
 const SPEC = {

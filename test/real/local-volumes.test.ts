@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../support/open-change/ends.js'
-import { patchNode } from '../support/rollout/batch-nodes.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../support/rollout/jobs.js'
-import { onlyWhere } from '../support/rollout/local-volumes.js'
-import { fewestAvailable, place } from '../support/rollout/placed-pods.js'
-import { allowStartFirst } from '../support/rollout/start-first-role.js'
-import { placeApplication, placeDatabase, REBOOT, withVolume } from '../support/rollout/tied-pods.js'
+import { outcomeOf, sayEnd } from '../support/open-change/ends.ts'
+import { patchNode } from '../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../support/rollout/jobs.ts'
+import { onlyWhere } from '../support/rollout/local-volumes.ts'
+import { fewestAvailable, place } from '../support/rollout/placed-pods.ts'
+import { allowStartFirst } from '../support/rollout/start-first-role.ts'
+import { placeApplication, placeDatabase, REBOOT, withVolume } from '../support/rollout/tied-pods.ts'
 
 describeRollout('a database on a local PersistentVolume', {}, (bed) => {
   let volumes = 0

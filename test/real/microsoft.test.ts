@@ -5,19 +5,19 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import type { ArmCloud } from '../../simulation/arm/arm-cloud.js'
-import { signal, theMachine } from '../providers/machines-contract.js'
-import { type Exchange, exchangeOf, faultsOf, isDescribed, validatorIn } from '../simulation/arm/oav.js'
-import { fields, recording } from '../simulation/arm/recordings.js'
-import { installOav, installPythonClient } from '../simulation/arm/tools.js'
-import { CODES } from '../support/azure/error-codes.js'
-import { restartHere } from '../support/azure/restart-here.js'
-import { jobFor, runner, steps, worldOf } from '../support/azure/saga.js'
-import { addVm, GROUP, machinesOn, REGION, startArm } from '../support/azure/stand-in.js'
-import { aChange } from '../support/builders.js'
+import type { ArmCloud } from '../../simulation/arm/arm-cloud.ts'
+import { signal, theMachine } from '../providers/machines-contract.ts'
+import { type Exchange, exchangeOf, faultsOf, isDescribed, validatorIn } from '../simulation/arm/oav.ts'
+import { fields, recording } from '../simulation/arm/recordings.ts'
+import { installOav, installPythonClient } from '../simulation/arm/tools.ts'
+import { CODES } from '../support/azure/error-codes.ts'
+import { restartHere } from '../support/azure/restart-here.ts'
+import { jobFor, runner, steps, worldOf } from '../support/azure/saga.ts'
+import { addVm, GROUP, machinesOn, REGION, startArm } from '../support/azure/stand-in.ts'
+import { aChange } from '../support/builders.ts'
 
-vi.mock('../../src/workflows/steps.js', async () => {
-  const { stepHere } = await import('../support/azure/saga.js')
+vi.mock('../../src/workflows/steps.ts', async () => {
+  const { stepHere } = await import('../support/azure/saga.ts')
   return { SLACK_SECONDS: 120, step: stepHere }
 })
 

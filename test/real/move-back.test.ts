@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { outcomeOf } from '../support/open-change/ends.js'
-import { addBudget, runWorkload } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { serving } from '../support/rollout/workloads.js'
+import { outcomeOf } from '../support/open-change/ends.ts'
+import { addBudget, runWorkload } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { serving } from '../support/rollout/workloads.ts'
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings'
 const RESIZE = { pools: { worker: { offering: 'large' } } }

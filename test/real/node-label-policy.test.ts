@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { addPolicy } from '../support/kubernetes/admission-policy.js'
-import { sayEnd } from '../support/open-change/ends.js'
-import { addBalancedService, EXCLUDED } from '../support/rollout/balanced-service.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { allowDrain, drainSpec, nodesOf } from '../support/rollout/drain-shell.js'
-import { place } from '../support/rollout/placed-pods.js'
+import { addPolicy } from '../support/kubernetes/admission-policy.ts'
+import { sayEnd } from '../support/open-change/ends.ts'
+import { addBalancedService, EXCLUDED } from '../support/rollout/balanced-service.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { allowDrain, drainSpec, nodesOf } from '../support/rollout/drain-shell.ts'
+import { place } from '../support/rollout/placed-pods.ts'
 
 describeRollout('a policy against new labels on nodes, as on AKS', {}, (bed) => {
   it('does not stop the drain of a node behind a load balancer, whose result names it', async () => {

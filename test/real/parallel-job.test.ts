@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { outcomeOf } from '../support/open-change/ends.js'
-import { cordon, patchNode } from '../support/rollout/batch-nodes.js'
-import { PODS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { allowDrain, drainSpec } from '../support/rollout/drain-shell.js'
-import { serving } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { outcomeOf } from '../support/open-change/ends.ts'
+import { cordon, patchNode } from '../support/rollout/batch-nodes.ts'
+import { PODS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { allowDrain, drainSpec } from '../support/rollout/drain-shell.ts'
+import { serving } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const JOBS = '/apis/batch/v1/namespaces/default/jobs'
 const labels = { app: 'render' }

@@ -2,11 +2,11 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
-import { failedOf } from '../../src/api/failures.js'
-import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.js'
-import { selfSigned } from '../support/kubernetes/certificates.js'
-import { DrainBed } from '../support/rollout/drain-bed.js'
-import { waitUntil } from '../support/wait.js'
+import { failedOf } from '../../src/api/failures.ts'
+import { addBudget, BUDGETS, PODS } from '../support/kubernetes/bed.ts'
+import { selfSigned } from '../support/kubernetes/certificates.ts'
+import { DrainBed } from '../support/rollout/drain-bed.ts'
+import { waitUntil } from '../support/wait.ts'
 
 /** 200 means that the webhook names no code of its own. */
 const CODES = [200, 400, 401, 403, 404, 409, 422, 429, 500, 503]

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { BED, Living, RESIZE } from '../rollout/living/living.js'
-import { addPolicy } from '../support/kubernetes/admission-policy.js'
-import { BUDGETS } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { allowStartFirst } from '../support/rollout/start-first-role.js'
-import { DEPLOYMENTS, serving } from '../support/rollout/workloads.js'
-import { waitUntil } from '../support/wait.js'
+import { BED, Living, RESIZE } from '../rollout/living/living.ts'
+import { addPolicy } from '../support/kubernetes/admission-policy.ts'
+import { BUDGETS } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { allowStartFirst } from '../support/rollout/start-first-role.ts'
+import { DEPLOYMENTS, serving } from '../support/rollout/workloads.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const DENIAL = 'the image is not from the new registry'
 

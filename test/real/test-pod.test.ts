@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { addPolicy } from '../support/kubernetes/admission-policy.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { planOf } from '../support/rollout/jobs.js'
-import { allowTestPod } from '../support/rollout/test-pod-role.js'
-import { testPodsOf, WITH_TEST_POD } from '../support/strategies/cut-off-nodes.js'
-import { startOldPool } from '../support/strategies/strategy-bed.js'
+import { addPolicy } from '../support/kubernetes/admission-policy.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { planOf } from '../support/rollout/jobs.ts'
+import { allowTestPod } from '../support/rollout/test-pod-role.ts'
+import { testPodsOf, WITH_TEST_POD } from '../support/strategies/cut-off-nodes.ts'
+import { startOldPool } from '../support/strategies/strategy-bed.ts'
 
 const NAMESPACE = '/api/v1/namespaces/noderoll-test'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { DemoBed, succeeded } from '../support/recipes/demo-bed.js'
-import { readPage } from '../support/recipes/page.js'
-import { waitUntil } from '../support/wait.js'
+import { DemoBed, succeeded } from '../support/recipes/demo-bed.ts'
+import { readPage } from '../support/recipes/page.ts'
+import { waitUntil } from '../support/wait.ts'
 
 it('the recipe changes one node of the demo, and the other one after the approval', async () => {
   const page = readPage('../steering', 'Try one node first')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DemoBed, succeeded } from '../support/recipes/demo-bed.js'
+import { DemoBed, succeeded } from '../support/recipes/demo-bed.ts'
 
 it('init, plan and run resize the VMs of the demo in CloudStack', async () => {
   const bed = await DemoBed.open(['--keep', '--provider', 'cloudstack'])

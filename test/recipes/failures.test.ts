@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { makeChangeBad, offerings } from '../support/open-change/bad-change.js'
-import { type Block, readPage } from '../support/recipes/page.js'
-import { pageFollower } from '../support/recipes/page-follower.js'
-import { isCordoned } from '../support/rollout/batch-nodes.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { commandsFor } from '../support/rollout/run-commands.js'
+import { makeChangeBad, offerings } from '../support/open-change/bad-change.ts'
+import { type Block, readPage } from '../support/recipes/page.ts'
+import { pageFollower } from '../support/recipes/page-follower.ts'
+import { isCordoned } from '../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../support/rollout/run-commands.ts'
 
 /** The page shows the stop of the demo. Here, a node fails instead of an application. */
 const commandsOf = (blocks: readonly Block[]): Block[] => blocks.filter(({ language }) => language === 'sh')

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { DemoBed } from '../support/recipes/demo-bed.js'
-import { readPage } from '../support/recipes/page.js'
+import { DemoBed } from '../support/recipes/demo-bed.ts'
+import { readPage } from '../support/recipes/page.ts'
 
 it('the recipe gives each instance of the demo the new image', async () => {
   const page = readPage('../azure-scale-sets', 'Roll out a new image')

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { DemoBed } from '../support/recipes/demo-bed.js'
-import { readPage } from '../support/recipes/page.js'
+import { DemoBed } from '../support/recipes/demo-bed.ts'
+import { readPage } from '../support/recipes/page.ts'
 
 it('the recipe reboots each worker node of the demo', async () => {
   const page = readPage('reboot')

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { DemoBed } from '../support/recipes/demo-bed.js'
-import { type Block, readPage } from '../support/recipes/page.js'
+import { DemoBed } from '../support/recipes/demo-bed.ts'
+import { type Block, readPage } from '../support/recipes/page.ts'
 
 /** The examples show six nodes, and this demo has two. */
 const steps = (blocks: readonly Block[]): Block[] => blocks.filter(({ language }) => language !== 'text')

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { startReceiver } from '../support/endpoints/receiver.js'
-import { expectPrinted } from '../support/recipes/example.js'
-import { readPage } from '../support/recipes/page.js'
-import { addBudget } from '../support/rollout/batch-pods.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { place } from '../support/rollout/placed-pods.js'
-import { commandsFor } from '../support/rollout/run-commands.js'
-import { waitUntil } from '../support/wait.js'
+import { startReceiver } from '../support/endpoints/receiver.ts'
+import { expectPrinted } from '../support/recipes/example.ts'
+import { readPage } from '../support/recipes/page.ts'
+import { addBudget } from '../support/rollout/batch-pods.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { place } from '../support/rollout/placed-pods.ts'
+import { commandsFor } from '../support/rollout/run-commands.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const { blocks } = readPage('../monitoring', 'Get a Slack message when a rollout fails')
 const [accessFile = '', notify = '', shell = '', message] = blocks.map(({ text }) => text)

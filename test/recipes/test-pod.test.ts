@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { run } from '../../scripts/cache.mjs'
 import { unpackPackages } from '../../scripts/programs/host-packages.mjs'
-import { POD_CHECKS } from '../../src/core/model/test-pod.js'
-import { probesOf } from '../../src/core/offer/pod-checks.js'
-import { testPodManifest } from '../../src/providers/kubernetes/test-pod/manifest.js'
-import { stateOf } from '../../src/providers/kubernetes/test-pod/report.js'
+import { POD_CHECKS } from '../../src/core/model/test-pod.ts'
+import { probesOf } from '../../src/core/offer/pod-checks.ts'
+import { testPodManifest } from '../../src/providers/kubernetes/test-pod/manifest.ts'
+import { stateOf } from '../../src/providers/kubernetes/test-pod/report.ts'
 
 const NETWORK = fileURLToPath(new URL('../support/recipes/pod-network.mjs', import.meta.url))
 const [SERVICE, POD, OTHER_POD, RESOLVER] = ['127.0.0.10', '127.0.0.11', '127.0.0.12', '127.0.0.53']

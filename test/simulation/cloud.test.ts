@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { SimulatedCloud } from '../../simulation/cloud/cloud.js'
-import type { SimulatedMachine } from '../../simulation/cloud/cloud-state.js'
-import type { FaultEffect } from '../../simulation/cloud/faults.js'
-import type { LoggedRequest } from '../../simulation/cloud/request-log.js'
+import { SimulatedCloud } from '../../simulation/cloud/cloud.ts'
+import type { SimulatedMachine } from '../../simulation/cloud/cloud-state.ts'
+import type { FaultEffect } from '../../simulation/cloud/faults.ts'
+import type { LoggedRequest } from '../../simulation/cloud/request-log.ts'
 
 let cloud: SimulatedCloud
 let machine: SimulatedMachine

@@ -1,10 +1,10 @@
 import { afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { SimulatedCluster, SimulatedClusterOptions } from '../../simulation/cluster.js'
-import { startSimulatedCluster } from '../../simulation/cluster.js'
-import type { KubeObject } from '../../simulation/kube-api.js'
-import { cleanCluster } from '../support/kubernetes/clean.js'
-import { type RealControlPlane, realControlPlane } from '../support/run/parts.js'
-import { waitUntil } from '../support/wait.js'
+import type { SimulatedCluster, SimulatedClusterOptions } from '../../simulation/cluster.ts'
+import { startSimulatedCluster } from '../../simulation/cluster.ts'
+import type { KubeObject } from '../../simulation/kube-api.ts'
+import { cleanCluster } from '../support/kubernetes/clean.ts'
+import { type RealControlPlane, realControlPlane } from '../support/run/parts.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
 

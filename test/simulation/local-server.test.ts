@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LocalServer } from '../../simulation/local-server.js'
+import { LocalServer } from '../../simulation/local-server.ts'
 
 it('gives no simulated cloud the address of an earlier one', async () => {
   const urls = new Set()

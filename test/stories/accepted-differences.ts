@@ -1,6 +1,6 @@
 // Each way in which this checkout may be worse than a release. Read a case before you add it.
 
-import type { Release } from '../compatibility/releases.js'
+import type { Release } from '../compatibility/releases.ts'
 
 interface Accepted {
   readonly reason: string

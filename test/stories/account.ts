@@ -1,10 +1,10 @@
 // Reads what a user is told about a stop, also from a release whose results have fewer fields.
 
-import type { RolloutResult } from '../../src/api/results.js'
-import { stillDown } from '../../src/core/outages/application-lines.js'
-import { nextSteps } from '../../src/core/remedies/again.js'
-import { stopOf } from '../../src/core/remedies/stop.js'
-import type { Account } from './story.js'
+import type { RolloutResult } from '../../src/api/results.ts'
+import { stillDown } from '../../src/core/outages/application-lines.ts'
+import { nextSteps } from '../../src/core/remedies/again.ts'
+import { stopOf } from '../../src/core/remedies/stop.ts'
+import type { Account } from './story.ts'
 
 /** The parts in which the versions differ. */
 interface AnyStop {

@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from 'vitest'
-import { isInHistory, LAST_RELEASE } from '../compatibility/releases.js'
-import { compareWith } from './against.js'
-import { upTo } from './in-threads.js'
-import { commitOf, sourceOf } from './other-version.js'
-import { worseSteps } from './year/compare-years.js'
-import { YearPlayer } from './year/player.js'
-import type { Year } from './year/step.js'
+import { isInHistory, LAST_RELEASE } from '../compatibility/releases.ts'
+import { compareWith } from './against.ts'
+import { upTo } from './in-threads.ts'
+import { commitOf, sourceOf } from './other-version.ts'
+import { worseSteps } from './year/compare-years.ts'
+import { YearPlayer } from './year/player.ts'
+import type { Year } from './year/step.ts'
 
 const DRAW = { seed: 1, stories: upTo(40), years: upTo(4), threads: 2 }
 

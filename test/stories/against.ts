@@ -1,15 +1,15 @@
 // Plays the same stories and years with this checkout and with another version.
 
-import { reasonFor } from './accepted-differences.js'
-import { firstDifference, isSlower, setbacks } from './comparison.js'
-import { Figures } from './figures.js'
-import { inThreads } from './in-threads.js'
-import { sourceOf } from './other-version.js'
-import type { Story } from './story.js'
-import { worseSteps } from './year/compare-years.js'
-import { yearOf } from './year/draw-year.js'
-import { YearPlayer } from './year/player.js'
-import type { After } from './year/step.js'
+import { reasonFor } from './accepted-differences.ts'
+import { firstDifference, isSlower, setbacks } from './comparison.ts'
+import { Figures } from './figures.ts'
+import { inThreads } from './in-threads.ts'
+import { sourceOf } from './other-version.ts'
+import type { Story } from './story.ts'
+import { worseSteps } from './year/compare-years.ts'
+import { yearOf } from './year/draw-year.ts'
+import { YearPlayer } from './year/player.ts'
+import type { After } from './year/step.ts'
 
 export interface Draw {
   readonly seed: number

@@ -1,7 +1,7 @@
 import { expect, onTestFailed } from 'vitest'
-import { Player } from './player.js'
-import type { End, Story } from './story.js'
-import { tell } from './tell.js'
+import { Player } from './player.ts'
+import type { End, Story } from './story.ts'
+import { tell } from './tell.ts'
 
 const player = new Player()
 

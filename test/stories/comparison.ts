@@ -1,8 +1,8 @@
 // Compares two versions story by story, because equal sums can hide a regression.
 
-import { todaysName } from '../../src/client/report/older-history.js'
-import type { End } from './story.js'
-import { headOf } from './tell.js'
+import { todaysName } from '../../src/client/report/older-history.ts'
+import type { End } from './story.ts'
+import { headOf } from './tell.ts'
 
 /** What all rollouts of one story have come to. */
 export interface Outcome {

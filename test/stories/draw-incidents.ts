@@ -1,7 +1,7 @@
 // Adds the apps and faults for which the move of a pod can do harm.
 
-import type { Dice } from './dice.js'
-import type { App, LifeEvent, Story } from './story.js'
+import type { Dice } from './dice.ts'
+import type { App, LifeEvent, Story } from './story.ts'
 
 const DATABASE = { kind: 'StatefulSet', replicas: 1, volume: 'ReadWriteOnce' } as const
 const SLOW_SECONDS = 720

@@ -1,9 +1,9 @@
 // Gives a story the spec that `init` writes, and what that spec meets in real clusters.
 
-import type { Dice } from './dice.js'
-import { DNS } from './draw-test-pod.js'
-import { NEW_SIZE } from './sizes.js'
-import type { App, Run, Story } from './story.js'
+import type { Dice } from './dice.ts'
+import { DNS } from './draw-test-pod.ts'
+import { NEW_SIZE } from './sizes.ts'
+import type { App, Run, Story } from './story.ts'
 
 export const MANY_NODES = 12
 

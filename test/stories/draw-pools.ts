@@ -1,6 +1,6 @@
 // Divides the nodes of a story into several pools, or makes the first three control nodes, too.
-import type { Dice } from './dice.js'
-import type { Story } from './story.js'
+import type { Dice } from './dice.ts'
+import type { Story } from './story.ts'
 
 const CONTROL_NODES = 3
 

@@ -1,6 +1,6 @@
 // Turns the test pod on, and adds the faults of whole nodes, and the clusters that look like them.
-import type { Dice } from './dice.js'
-import type { App, BadChange, Network, Story } from './story.js'
+import type { Dice } from './dice.ts'
+import type { App, BadChange, Network, Story } from './story.ts'
 
 export const DNS: App = { name: 'dns', replicas: 2, labels: { 'k8s-app': 'kube-dns' }, isCritical: true }
 

@@ -1,11 +1,11 @@
 // Draws a story from a seed. Stories have far more trouble than real clusters.
 
-import { type Dice, diceOf } from './dice.js'
-import { withIncident } from './draw-incidents.js'
-import { MANY_NODES, withInit } from './draw-init.js'
-import { withPools } from './draw-pools.js'
-import { withTestPod } from './draw-test-pod.js'
-import type { App, BadChange, LifeEvent, Run, Story, Symptom } from './story.js'
+import { type Dice, diceOf } from './dice.ts'
+import { withIncident } from './draw-incidents.ts'
+import { MANY_NODES, withInit } from './draw-init.ts'
+import { withPools } from './draw-pools.ts'
+import { withTestPod } from './draw-test-pod.ts'
+import type { App, BadChange, LifeEvent, Run, Story, Symptom } from './story.ts'
 
 const SECONDS_PER_NODE = 130
 const LONG_AGO = -1_500

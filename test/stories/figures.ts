@@ -1,9 +1,9 @@
-import { type Outcome, outcomeOf } from './comparison.js'
-import { storyOf } from './draw.js'
-import { inThreads } from './in-threads.js'
-import { Player } from './player.js'
-import { AT_BAD_CHANGE, type End, HARM_KINDS, type Story, WRONG_KINDS } from './story.js'
-import { tell } from './tell.js'
+import { type Outcome, outcomeOf } from './comparison.ts'
+import { storyOf } from './draw.ts'
+import { inThreads } from './in-threads.ts'
+import { Player } from './player.ts'
+import { AT_BAD_CHANGE, type End, HARM_KINDS, type Story, WRONG_KINDS } from './story.ts'
+import { tell } from './tell.ts'
 
 type PlayedStory = Outcome & { readonly timeline: readonly string[] }
 

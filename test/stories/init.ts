@@ -1,13 +1,13 @@
 // Calls the functions of `noderoll init`, so that a new default reaches the stories and the years by itself.
 
 import { parse } from 'yaml'
-import type { Machine } from '../../src/core/model/machine.js'
-import { specText } from '../../src/local/init/spec-text.js'
-import { surveyPools } from '../../src/local/init/survey-pools.js'
-import type { Deadline } from '../../src/ports/deadline.js'
-import { asSshHosts } from '../../src/providers/ssh/recognize.js'
-import { kubernetesOf } from './worker/cluster.js'
-import type { World } from './world/world.js'
+import type { Machine } from '../../src/core/model/machine.ts'
+import { specText } from '../../src/local/init/spec-text.ts'
+import { surveyPools } from '../../src/local/init/survey-pools.ts'
+import type { Deadline } from '../../src/ports/deadline.ts'
+import { asSshHosts } from '../../src/providers/ssh/recognize.ts'
+import { kubernetesOf } from './worker/cluster.ts'
+import type { World } from './world/world.ts'
 
 export interface WrittenPool {
   readonly type?: string

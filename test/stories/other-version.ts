@@ -6,7 +6,7 @@ import { join, relative, resolve } from 'node:path'
 import type { Plugin } from 'esbuild'
 import { cacheFolder, fillOnce, run } from '../../scripts/cache.mjs'
 import { git } from '../../scripts/git.mjs'
-import { ROOT, releasesFrom } from '../compatibility/releases.js'
+import { ROOT, releasesFrom } from '../compatibility/releases.ts'
 
 /** Earlier versions lack what the stories call. */
 const OLDEST = '581fa097'

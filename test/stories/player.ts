@@ -1,5 +1,5 @@
-import type { Played, Story } from './story.js'
-import { VirtualThread } from './virtual-thread.js'
+import type { Played, Story } from './story.ts'
+import { VirtualThread } from './virtual-thread.ts'
 
 const LONGEST_MS = 120_000
 

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { storyOf } from './draw.js'
-import { Figures } from './figures.js'
-import { upTo } from './in-threads.js'
-import { STATED_LIMITS } from './judge/stated-limits.js'
-import { Player } from './player.js'
+import { storyOf } from './draw.ts'
+import { Figures } from './figures.ts'
+import { upTo } from './in-threads.ts'
+import { STATED_LIMITS } from './judge/stated-limits.ts'
+import { Player } from './player.ts'
 
 const [SEED, COUNT] = [1, 800]
 /** Lower a count if a change improves it. A change that raises one must show a greater gain on more stories. */

@@ -1,4 +1,4 @@
-import type { Story } from './story.js'
+import type { Story } from './story.ts'
 
 export const NEW_SIZE = 'large'
 export const KEPT_SIZE = 'medium'

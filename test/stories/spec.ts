@@ -1,11 +1,11 @@
 // The spec that the user of a story runs.
 
 import { ApplicationFailure } from '@temporalio/common'
-import type { RolloutResult } from '../../src/api/results.js'
-import { acceptDataLoss } from '../../src/spec/data-loss.js'
-import type { Spec, WrittenPool } from './init.js'
-import { KEPT_SIZE, NEW_SIZE } from './sizes.js'
-import type { Run, Story } from './story.js'
+import type { RolloutResult } from '../../src/api/results.ts'
+import { acceptDataLoss } from '../../src/spec/data-loss.ts'
+import type { Spec, WrittenPool } from './init.ts'
+import { KEPT_SIZE, NEW_SIZE } from './sizes.ts'
+import type { Run, Story } from './story.ts'
 
 export const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
 

@@ -1,9 +1,9 @@
 // A story is plain data. All times are seconds.
 
-import type { Activities, ClusterStatus, PlanReport } from '../../src/api/activities.js'
-import type { RolloutResult } from '../../src/api/results.js'
-import type { Remedy } from '../../src/core/findings/remedy.js'
-import type { Progress } from '../../src/core/model/progress.js'
+import type { Activities, ClusterStatus, PlanReport } from '../../src/api/activities.ts'
+import type { RolloutResult } from '../../src/api/results.ts'
+import type { Remedy } from '../../src/core/findings/remedy.ts'
+import type { Progress } from '../../src/core/model/progress.ts'
 
 export interface Story {
   /** If set, the user gives up no data. */

@@ -1,4 +1,4 @@
-import type { End, Story } from './story.js'
+import type { End, Story } from './story.ts'
 
 /** Returns a story and its ends in a few lines. */
 export function tell({ apps, bad, life = [], runs = [{}], ...cluster }: Story, ends: readonly End[]): string {

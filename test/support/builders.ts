@@ -1,8 +1,8 @@
-import type { RolloutFacts } from '../../src/core/choice/work.js'
-import { needOf } from '../../src/core/goals/need.js'
-import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/model/batch.js'
-import type { Difference } from '../../src/core/model/difference.js'
-import type { EtcdMember, EtcdView } from '../../src/core/model/etcd.js'
+import type { RolloutFacts } from '../../src/core/choice/work.ts'
+import { needOf } from '../../src/core/goals/need.ts'
+import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/model/batch.ts'
+import type { Difference } from '../../src/core/model/difference.ts'
+import type { EtcdMember, EtcdView } from '../../src/core/model/etcd.ts'
 import {
   type AffinityGroup,
   type GroupFacts,
@@ -11,22 +11,22 @@ import {
   type MachineType,
   reportedBehind,
   usualStrategy,
-} from '../../src/core/model/machine.js'
+} from '../../src/core/model/machine.ts'
 import {
   type AttemptMark,
   type FailureMark,
   type Marks,
   NO_MARKS,
   type QuarantineMark,
-} from '../../src/core/model/marks.js'
-import { type Member, nameOf, type PooledMachine } from '../../src/core/model/member.js'
-import type { NodeRecord } from '../../src/core/model/node.js'
-import type { PodRecord } from '../../src/core/model/pods.js'
-import { NO_SETTINGS, type PoolSettings } from '../../src/core/model/pool.js'
-import { type ClusterRecord, EMPTY_RECORD } from '../../src/core/model/record.js'
-import type { DrainPolicy } from '../../src/core/model/spec.js'
-import { type EffectivePool, settingsOfPool } from '../../src/core/pools/settings.js'
-import type { MachineChange, MachineWants } from '../../src/ports/machines.js'
+} from '../../src/core/model/marks.ts'
+import { type Member, nameOf, type PooledMachine } from '../../src/core/model/member.ts'
+import type { NodeRecord } from '../../src/core/model/node.ts'
+import type { PodRecord } from '../../src/core/model/pods.ts'
+import { NO_SETTINGS, type PoolSettings } from '../../src/core/model/pool.ts'
+import { type ClusterRecord, EMPTY_RECORD } from '../../src/core/model/record.ts'
+import type { DrainPolicy } from '../../src/core/model/spec.ts'
+import { type EffectivePool, settingsOfPool } from '../../src/core/pools/settings.ts'
+import type { MachineChange, MachineWants } from '../../src/ports/machines.ts'
 
 /** Returns a healthy, running machine with the offering `small`. */
 export function aMachine(name: string, overrides: Partial<Machine> = {}): Machine {

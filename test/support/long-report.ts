@@ -1,4 +1,4 @@
-import type { Period, ReportedHold, ReportedNode, RolloutReport } from '../../src/core/report/report.js'
+import type { Period, ReportedHold, ReportedNode, RolloutReport } from '../../src/core/report/report.ts'
 
 const HOUR = 3_600
 const OFFERING = { what: 'offering', from: ['small'], to: 'large' }

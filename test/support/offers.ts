@@ -1,5 +1,5 @@
-import type { Running } from '../../src/core/offer/offer-of-node.js'
-import { DEFAULT_POLICY } from '../../src/core/workloads/workload.js'
+import type { Running } from '../../src/core/offer/offer-of-node.ts'
+import { DEFAULT_POLICY } from '../../src/core/workloads/workload.ts'
 
 export const GPU = 'nvidia.com/gpu'
 

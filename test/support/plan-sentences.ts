@@ -1,4 +1,4 @@
-import { type FindingLists, sentencesOf } from '../../src/core/findings/lists.js'
+import { type FindingLists, sentencesOf } from '../../src/core/findings/lists.ts'
 
 type Plan = Pick<FindingLists, 'findings'>
 

@@ -2,9 +2,9 @@ import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerR
 import { Agent, createServer, type Server } from 'node:https'
 import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ask, bytesOf, type ProxiedResponse, send, whole, withoutHopByHop } from './http-messages.js'
-import { selfSigned } from './kubernetes/certificates.js'
-import { freePort } from './run/ports.js'
+import { ask, bytesOf, type ProxiedResponse, send, whole, withoutHopByHop } from './http-messages.ts'
+import { selfSigned } from './kubernetes/certificates.ts'
+import { freePort } from './run/ports.ts'
 
 export interface ProxiedRequest {
   method: string

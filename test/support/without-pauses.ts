@@ -1,1 +1,1 @@
-export { withoutPauses } from '../../src/core/time/pausable.js'
+export { withoutPauses } from '../../src/core/time/pausable.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { trySuccessors } from '../../src/activities/plan/dry-runs.js'
-import { PortError } from '../../src/ports/errors.js'
-import { aPod } from '../support/builders.js'
+import { trySuccessors } from '../../src/activities/plan/dry-runs.ts'
+import { PortError } from '../../src/ports/errors.ts'
+import { aPod } from '../support/builders.ts'
 
 const PODS = ['cart', 'web'].map((name) =>
   aPod({ name, controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name } }),

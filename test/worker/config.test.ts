@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type WorkerSources, workerConfig } from '../../src/worker/config.js'
-import { programWithoutActions } from '../cli/program.js'
+import { type WorkerSources, workerConfig } from '../../src/worker/config.ts'
+import { programWithoutActions } from '../cli/program.ts'
 
 const FOLDER = '/nonexistent'
 

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { commandsFor, RESIZE } from '../rollout/temporal/scenes.js'
-import { TEST_ACCESS } from '../support/rollout/access.js'
-import type { CommandProcess } from '../support/rollout/command.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
-import { TemporalProxy } from '../support/temporal/temporal-proxy.js'
+import { commandsFor, RESIZE } from '../rollout/temporal/scenes.ts'
+import { TEST_ACCESS } from '../support/rollout/access.ts'
+import type { CommandProcess } from '../support/rollout/command.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
+import { TemporalProxy } from '../support/temporal/temporal-proxy.ts'
 
 const DOWN = { code: 14, message: 'no healthy upstream' }
 const DENIED = { code: 7, message: 'Request unauthorized.' }

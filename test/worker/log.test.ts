@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { describe, expect, it } from 'vitest'
-import { sayJson, sayPlainly } from '../../src/worker/telemetry.js'
+import { sayJson, sayPlainly } from '../../src/worker/telemetry.ts'
 
 const TIME = 1_764_500_000_000_000_000n
 

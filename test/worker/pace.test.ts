@@ -1,10 +1,10 @@
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed, type CommandProcess } from '../support/rollout/command.js'
-import { realTemporal } from '../support/run/parts.js'
-import { freePort } from '../support/run/ports.js'
-import { stubSpec } from '../support/temporal/stub-worker.js'
-import { waitUntil } from '../support/wait.js'
+import { CommandBed, type CommandProcess } from '../support/rollout/command.ts'
+import { realTemporal } from '../support/run/parts.ts'
+import { freePort } from '../support/run/ports.ts'
+import { stubSpec } from '../support/temporal/stub-worker.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const TASK_QUEUE = 'paced'
 const PER_SECOND = 4

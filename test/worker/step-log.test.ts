@@ -1,9 +1,9 @@
 import { tmpdir } from 'node:os'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { addBudget, runWorkload } from '../support/rollout/batch-pods.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
+import { addBudget, runWorkload } from '../support/rollout/batch-pods.ts'
+import { CommandBed } from '../support/rollout/command.ts'
+import { describeRollout } from '../support/rollout/describe-rollout.ts'
+import { workflowBundle } from '../support/temporal/bundle.ts'
 
 describeRollout('the log of a worker', {}, (bed) => {
   let commands: CommandBed

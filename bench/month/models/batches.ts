@@ -1,5 +1,5 @@
-import { chanceOf } from '../../workload-mix.js'
-import type { ClusterNode } from '../cluster.js'
+import { chanceOf } from '../../workload-mix.ts'
+import type { ClusterNode } from '../cluster.ts'
 
 /** The simulated scheduler puts replicas on neighboring nodes. Batches in the order of the names would look too bad. */
 export function shuffledBatches(nodes: readonly ClusterNode[], size: number): ClusterNode[][] {

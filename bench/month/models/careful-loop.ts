@@ -1,13 +1,13 @@
 // A model of the script in bench/bad-changes/careful-loop.ts, which can also take several nodes of one zone.
 
-import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import { isTerminating, isTrue } from '../../../simulation/kubernetes/objects/api-object.js'
-import type { World } from '../../../test/stories/world/world.js'
-import { nodeLimitSeconds } from '../../bad-changes/tool.js'
-import type { ClusterNode } from '../cluster.js'
-import type { End } from '../end.js'
-import { batchesByZone } from './batches.js'
-import { changeMachine, type DrainTimes, drain, holdsWithin, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.js'
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.ts'
+import { isTerminating, isTrue } from '../../../simulation/kubernetes/objects/api-object.ts'
+import type { World } from '../../../test/stories/world/world.ts'
+import { nodeLimitSeconds } from '../../bad-changes/tool.ts'
+import type { ClusterNode } from '../cluster.ts'
+import type { End } from '../end.ts'
+import { batchesByZone } from './batches.ts'
+import { changeMachine, type DrainTimes, drain, holdsWithin, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.ts'
 
 export interface CarefulLoop {
   readonly kind: 'careful loop'

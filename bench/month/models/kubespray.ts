@@ -1,11 +1,11 @@
 // A model of the play for worker nodes in playbooks/upgrade_cluster.yml of kubernetes-sigs/kubespray, commit 46dbdd3.
 
-import { seconds, sleep } from '../../../test/stories/virtual/clock.js'
-import type { World } from '../../../test/stories/world/world.js'
-import type { ClusterNode } from '../cluster.js'
-import type { End } from '../end.js'
-import { shuffledBatches } from './batches.js'
-import { changeMachine, type DrainTimes, drain, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.js'
+import { seconds, sleep } from '../../../test/stories/virtual/clock.ts'
+import type { World } from '../../../test/stories/world/world.ts'
+import type { ClusterNode } from '../cluster.ts'
+import type { End } from '../end.ts'
+import { shuffledBatches } from './batches.ts'
+import { changeMachine, type DrainTimes, drain, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.ts'
 
 export interface Kubespray {
   readonly kind: 'kubespray'

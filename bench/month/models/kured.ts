@@ -1,11 +1,11 @@
 // A model of `rebootAsRequired` in cmd/kured/main.go of kubereboot/kured, commit 51220cc.
 
-import { sleep } from '../../../test/stories/virtual/clock.js'
-import type { World } from '../../../test/stories/world/world.js'
-import { chanceOf } from '../../workload-mix.js'
-import type { ClusterNode } from '../cluster.js'
-import type { End } from '../end.js'
-import { changeMachine, type DrainTimes, drain, setCordon } from './node-steps.js'
+import { sleep } from '../../../test/stories/virtual/clock.ts'
+import type { World } from '../../../test/stories/world/world.ts'
+import { chanceOf } from '../../workload-mix.ts'
+import type { ClusterNode } from '../cluster.ts'
+import type { End } from '../end.ts'
+import { changeMachine, type DrainTimes, drain, setCordon } from './node-steps.ts'
 
 export interface Kured {
   readonly kind: 'kured'

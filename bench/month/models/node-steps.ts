@@ -1,10 +1,10 @@
 // The steps that all models share. Their requests take no time.
 
-import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import { seconds, sleep } from '../../../test/stories/virtual/clock.js'
-import type { World } from '../../../test/stories/world/world.js'
-import { NODES, PODS as PODS_PATH } from '../../../test/support/operators/operator.js'
-import type { ClusterNode } from '../cluster.js'
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.ts'
+import { seconds, sleep } from '../../../test/stories/virtual/clock.ts'
+import type { World } from '../../../test/stories/world/world.ts'
+import { NODES, PODS as PODS_PATH } from '../../../test/support/operators/operator.ts'
+import type { ClusterNode } from '../cluster.ts'
 
 export interface DrainTimes {
   readonly limitSeconds: number

@@ -1,9 +1,9 @@
-import type { ArmCall } from '../arm-calls.js'
-import { fieldsOf } from '../arm-rules.js'
-import type { ArmRefusal } from '../arm-size-rules.js'
-import type { ArmState } from '../arm-state.js'
-import { type InstanceVm, instancesOf } from './instances.js'
-import type { ArmScaleSet } from './scale-set-state.js'
+import type { ArmCall } from '../arm-calls.ts'
+import { fieldsOf } from '../arm-rules.ts'
+import type { ArmRefusal } from '../arm-size-rules.ts'
+import type { ArmState } from '../arm-state.ts'
+import { type InstanceVm, instancesOf } from './instances.ts'
+import type { ArmScaleSet } from './scale-set-state.ts'
 
 export const INSTANCE_NOT_FOUND = { code: 'NotFound', message: 'The entity was not found in this Azure location.' }
 

@@ -1,5 +1,5 @@
-import type { ArmBodies } from '../arm-bodies.js'
-import type { ArmScaleSet } from './scale-set-state.js'
+import type { ArmBodies } from '../arm-bodies.ts'
+import type { ArmScaleSet } from './scale-set-state.ts'
 
 /** Source: the example listAutoscaleSetting.json of Microsoft.Insights 2022-10-01. The numbers are strings. */
 export function autoscaleBodies(set: ArmScaleSet, bodies: ArmBodies): object[] {

@@ -1,7 +1,7 @@
-import { fieldsOf } from '../arm-rules.js'
-import { type ArmState, type ArmVm, keyOf } from '../arm-state.js'
-import { imageVersionOf, osDiskOf, profileOf } from './scale-set-model.js'
-import type { InstanceChange } from './scale-set-state.js'
+import { fieldsOf } from '../arm-rules.ts'
+import { type ArmState, type ArmVm, keyOf } from '../arm-state.ts'
+import { imageVersionOf, osDiskOf, profileOf } from './scale-set-model.ts'
+import type { InstanceChange } from './scale-set-state.ts'
 
 /** Applies a finished change to an instance. */
 export function changeInstance(state: ArmState, vm: ArmVm, change: InstanceChange): void {

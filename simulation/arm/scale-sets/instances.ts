@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
-import type { ArmSettings } from '../arm-settings.js'
-import { type ArmDisk, type ArmState, type ArmVm, keyOf, keyOfVm } from '../arm-state.js'
-import { newVm } from '../new-vm.js'
-import { imageVersionOf, isFlexible, osDiskOf, profileOf } from './scale-set-model.js'
-import type { ArmInstance, ArmScaleSet } from './scale-set-state.js'
+import type { ArmSettings } from '../arm-settings.ts'
+import { type ArmDisk, type ArmState, type ArmVm, keyOf, keyOfVm } from '../arm-state.ts'
+import { newVm } from '../new-vm.ts'
+import { imageVersionOf, isFlexible, osDiskOf, profileOf } from './scale-set-model.ts'
+import type { ArmInstance, ArmScaleSet } from './scale-set-state.ts'
 
 export type InstanceVm = ArmVm & { readonly instance: ArmInstance }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import type { ArmNode } from '../arm-node.js'
-import { merged } from './scale-set-model.js'
-import type { ArmFields, ArmScaleSet } from './scale-set-state.js'
+import type { ArmNode } from '../arm-node.ts'
+import { merged } from './scale-set-model.ts'
+import type { ArmFields, ArmScaleSet } from './scale-set-state.ts'
 
 /** An image from the marketplace, or from a gallery (`id`). A gallery id ends with `/versions/<version>`. */
 export type ArmImage =

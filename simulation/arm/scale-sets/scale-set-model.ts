@@ -1,5 +1,5 @@
-import { fieldsOf, textsOf } from '../arm-rules.js'
-import type { ArmFields, ArmScaleSet } from './scale-set-state.js'
+import { fieldsOf, textsOf } from '../arm-rules.ts'
+import type { ArmFields, ArmScaleSet } from './scale-set-state.ts'
 
 /** A change of a scale set. Fields that are not set keep their values. */
 export interface ScaleSetUpdate {

@@ -1,11 +1,11 @@
-import type { ArmFaultEffect } from '../arm-faults.js'
-import type { ArmOperations } from '../arm-operations.js'
-import type { ArmSettings } from '../arm-settings.js'
-import { type ArmChange, type ArmOperation, type ArmState, keyOf, keyOfVm } from '../arm-state.js'
-import { type InstanceVm, instancesOf, membersOf, newInstance } from './instances.js'
-import { type ScaleSetUpdate, updateScaleSet } from './scale-set-model.js'
-import type { ArmScaleSet, InstanceChange, ScaleSetChange } from './scale-set-state.js'
-import { chosenForScaleIn, extraPositions, unkindZoneForNew, zoneForNew } from './scaling.js'
+import type { ArmFaultEffect } from '../arm-faults.ts'
+import type { ArmOperations } from '../arm-operations.ts'
+import type { ArmSettings } from '../arm-settings.ts'
+import { type ArmChange, type ArmOperation, type ArmState, keyOf, keyOfVm } from '../arm-state.ts'
+import { type InstanceVm, instancesOf, membersOf, newInstance } from './instances.ts'
+import { type ScaleSetUpdate, updateScaleSet } from './scale-set-model.ts'
+import type { ArmScaleSet, InstanceChange, ScaleSetChange } from './scale-set-state.ts'
+import { chosenForScaleIn, extraPositions, unkindZoneForNew, zoneForNew } from './scaling.ts'
 
 /** The number of the request that started an operation, and the fault that a test has added for this request. */
 export interface Cause {

@@ -1,10 +1,10 @@
-import { type ArmAnswer, answer, refuse } from '../arm-answer.js'
-import type { ArmCall } from '../arm-calls.js'
-import type { ArmState } from '../arm-state.js'
-import { addressedInstances, INSTANCE_NOT_FOUND } from './addressed-instances.js'
-import { instancesOf } from './instances.js'
-import type { ScaleSetBodies } from './scale-set-bodies.js'
-import type { ArmScaleSet } from './scale-set-state.js'
+import { type ArmAnswer, answer, refuse } from '../arm-answer.ts'
+import type { ArmCall } from '../arm-calls.ts'
+import type { ArmState } from '../arm-state.ts'
+import { addressedInstances, INSTANCE_NOT_FOUND } from './addressed-instances.ts'
+import { instancesOf } from './instances.ts'
+import type { ScaleSetBodies } from './scale-set-bodies.ts'
+import type { ArmScaleSet } from './scale-set-state.ts'
 
 export function listScaleSets(state: ArmState, bodies: ScaleSetBodies, group: string | null): ArmAnswer {
   const sets = Object.values(state.scaleSets).filter(

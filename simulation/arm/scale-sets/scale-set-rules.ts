@@ -1,12 +1,12 @@
-import type { ArmCall } from '../arm-calls.js'
-import { imageRefusal } from '../arm-images.js'
-import { fieldsOf } from '../arm-rules.js'
-import type { ArmSettings } from '../arm-settings.js'
-import { type ArmRefusal, newVmsRefusal, sizeRefusal } from '../arm-size-rules.js'
-import type { ArmState } from '../arm-state.js'
-import { type InstanceVm, membersOf } from './instances.js'
-import { isFlexible, profileOf, type ScaleSetUpdate } from './scale-set-model.js'
-import type { ArmFields, ArmProtection, ArmScaleSet } from './scale-set-state.js'
+import type { ArmCall } from '../arm-calls.ts'
+import { imageRefusal } from '../arm-images.ts'
+import { fieldsOf } from '../arm-rules.ts'
+import type { ArmSettings } from '../arm-settings.ts'
+import { type ArmRefusal, newVmsRefusal, sizeRefusal } from '../arm-size-rules.ts'
+import type { ArmState } from '../arm-state.ts'
+import { type InstanceVm, membersOf } from './instances.ts'
+import { isFlexible, profileOf, type ScaleSetUpdate } from './scale-set-model.ts'
+import type { ArmFields, ArmProtection, ArmScaleSet } from './scale-set-state.ts'
 
 const MOST_INSTANCES = 1000
 

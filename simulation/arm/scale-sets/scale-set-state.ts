@@ -1,4 +1,4 @@
-import type { ArmNode } from '../arm-node.js'
+import type { ArmNode } from '../arm-node.ts'
 
 /** A part of a resource in ARM's JSON format. */
 export type ArmFields = Readonly<Record<string, unknown>>

@@ -1,9 +1,9 @@
-import type { ArmCall } from '../arm-calls.js'
-import type { ArmRequest } from '../arm-log.js'
-import { fieldsOf } from '../arm-rules.js'
-import { type ArmState, keyOf } from '../arm-state.js'
-import { SCALE_SET_CALLS } from './scale-set-calls.js'
-import { isFlexible } from './scale-set-model.js'
+import type { ArmCall } from '../arm-calls.ts'
+import type { ArmRequest } from '../arm-log.ts'
+import { fieldsOf } from '../arm-rules.ts'
+import { type ArmState, keyOf } from '../arm-state.ts'
+import { SCALE_SET_CALLS } from './scale-set-calls.ts'
+import { isFlexible } from './scale-set-model.ts'
 
 /**
  * Returns the name of the scale set or instance (`vm`) and the VM size (`size`) for a request. Returns null if the

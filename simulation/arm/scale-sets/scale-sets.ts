@@ -1,8 +1,8 @@
-import { type ArmOperation, type ArmState, keyOf } from '../arm-state.js'
-import { type InstanceVm, instancesOf } from './instances.js'
-import { type InstanceModel, modelProperties, type NewScaleSet, newScaleSet } from './new-scale-set.js'
-import { NO_REQUEST, type ScaleSetOperations } from './scale-set-operations.js'
-import type { ArmScaleSet } from './scale-set-state.js'
+import { type ArmOperation, type ArmState, keyOf } from '../arm-state.ts'
+import { type InstanceVm, instancesOf } from './instances.ts'
+import { type InstanceModel, modelProperties, type NewScaleSet, newScaleSet } from './new-scale-set.ts'
+import { NO_REQUEST, type ScaleSetOperations } from './scale-set-operations.ts'
+import type { ArmScaleSet } from './scale-set-state.ts'
 
 /**
  * Reads and changes scale sets without HTTP requests, so the request log does not contain the changes. Tests use it to

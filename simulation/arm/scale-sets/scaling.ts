@@ -1,5 +1,5 @@
-import type { InstanceVm } from './instances.js'
-import type { ArmScaleSet } from './scale-set-state.js'
+import type { InstanceVm } from './instances.ts'
+import type { ArmScaleSet } from './scale-set-state.ts'
 
 /** Returns the zone of a new instance: the zone with the fewest instances. */
 export function zoneForNew(zones: readonly string[], instances: readonly InstanceVm[]): string | null {

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { isConfiguration, type PackageFormat, writeFiles } from './package-format.js'
+import { isConfiguration, type PackageFormat, writeFiles } from './package-format.ts'
 
 const run = promisify(execFile)
 

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { SimulatedHost } from '../simulated-hosts.js'
+import type { SimulatedHost } from '../simulated-hosts.ts'
 
 export interface ExamplePackage {
   readonly name: string

@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import type { SimulatedHost, SimulatedHosts } from '../simulated-hosts.js'
-import type { ExamplePackage, PackageFormat } from './package-format.js'
-import { createSigningKey, type SigningKey } from './signing-key.js'
+import type { SimulatedHost, SimulatedHosts } from '../simulated-hosts.ts'
+import type { ExamplePackage, PackageFormat } from './package-format.ts'
+import { createSigningKey, type SigningKey } from './signing-key.ts'
 
 /** A package repository that this machine serves over HTTP, in the network of the hosts. It also answers as a proxy. */
 export class PackageRepository {

@@ -1,5 +1,5 @@
-import type { Pod } from '../kinds/pod.js'
-import type { Workload } from '../kinds/workload.js'
+import type { Pod } from '../kinds/pod.ts'
+import type { Workload } from '../kinds/workload.ts'
 
 export interface Availability {
   readonly available: number

@@ -1,7 +1,7 @@
-import { ApiError } from '../objects/api-error.js'
-import type { Store } from '../objects/store.js'
-import type { Gate } from '../server/gate.js'
-import type { Controller } from './controller.js'
+import { ApiError } from '../objects/api-error.ts'
+import type { Store } from '../objects/store.ts'
+import type { Gate } from '../server/gate.ts'
+import type { Controller } from './controller.ts'
 
 const RETRY_MS = 100
 

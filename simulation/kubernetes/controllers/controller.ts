@@ -1,4 +1,4 @@
-import type { Change } from '../objects/store.js'
+import type { Change } from '../objects/store.ts'
 
 /** Keeps one part of the cluster in its desired state, for example the pods of a ReplicaSet. */
 export interface Controller {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DEPLOYMENTS, type Deployment, REPLICA_SETS, type Workload, type WorkloadStatus } from '../kinds/workload.js'
-import { controllerOf, isTerminating, timestamp, withCondition } from '../objects/api-object.js'
-import type { ObjectIndex } from '../objects/object-index.js'
-import type { Registry } from '../objects/registry.js'
-import type { Change, Store } from '../objects/store.js'
-import type { Controller } from './controller.js'
-import { hashOf, ownedBy } from './pod-creation.js'
+import { DEPLOYMENTS, type Deployment, REPLICA_SETS, type Workload, type WorkloadStatus } from '../kinds/workload.ts'
+import { controllerOf, isTerminating, timestamp, withCondition } from '../objects/api-object.ts'
+import type { ObjectIndex } from '../objects/object-index.ts'
+import type { Registry } from '../objects/registry.ts'
+import type { Change, Store } from '../objects/store.ts'
+import type { Controller } from './controller.ts'
+import { hashOf, ownedBy } from './pod-creation.ts'
 
 const HASH = 'pod-template-hash'
 

@@ -1,10 +1,10 @@
-import { type ApiObject, isTerminating, type OwnerReference } from '../objects/api-object.js'
-import { deleteObject } from '../objects/deletion.js'
-import type { ObjectIndex } from '../objects/object-index.js'
-import type { Resource } from '../objects/resource.js'
-import { RESOURCES, resourceOfKind } from '../objects/resources.js'
-import { type Change, keyOfObject, type Store } from '../objects/store.js'
-import type { Controller } from './controller.js'
+import { type ApiObject, isTerminating, type OwnerReference } from '../objects/api-object.ts'
+import { deleteObject } from '../objects/deletion.ts'
+import type { ObjectIndex } from '../objects/object-index.ts'
+import type { Resource } from '../objects/resource.ts'
+import { RESOURCES, resourceOfKind } from '../objects/resources.ts'
+import { type Change, keyOfObject, type Store } from '../objects/store.ts'
+import type { Controller } from './controller.ts'
 
 /** Deletes objects whose owners no longer exist. */
 export class GarbageCollector implements Controller {

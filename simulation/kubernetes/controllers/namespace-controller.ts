@@ -1,9 +1,9 @@
-import { NAMESPACES } from '../kinds/namespace.js'
-import { isTerminating } from '../objects/api-object.js'
-import { deleteObject } from '../objects/deletion.js'
-import { RESOURCES } from '../objects/resources.js'
-import type { Change, Store } from '../objects/store.js'
-import type { Controller } from './controller.js'
+import { NAMESPACES } from '../kinds/namespace.ts'
+import { isTerminating } from '../objects/api-object.ts'
+import { deleteObject } from '../objects/deletion.ts'
+import { RESOURCES } from '../objects/resources.ts'
+import type { Change, Store } from '../objects/store.ts'
+import type { Controller } from './controller.ts'
 
 /** Deletes the content of a terminating namespace, then the namespace itself. */
 export class NamespaceController implements Controller {

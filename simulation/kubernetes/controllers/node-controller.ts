@@ -1,7 +1,7 @@
-import { NODES, NOT_READY, type Node, type Taint } from '../kinds/node.js'
-import { isTrue, timestamp } from '../objects/api-object.js'
-import type { Change, Store } from '../objects/store.js'
-import type { Controller } from './controller.js'
+import { NODES, NOT_READY, type Node, type Taint } from '../kinds/node.ts'
+import { isTrue, timestamp } from '../objects/api-object.ts'
+import type { Change, Store } from '../objects/store.ts'
+import type { Controller } from './controller.ts'
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable'
 const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable'

@@ -1,6 +1,6 @@
-import type { Node, Taint } from '../kinds/node.js'
-import type { NodeRequirement, NodeSelectorTerm, PodSpec, Toleration } from '../kinds/pod-spec.js'
-import { holds } from '../objects/label-selector.js'
+import type { Node, Taint } from '../kinds/node.ts'
+import type { NodeRequirement, NodeSelectorTerm, PodSpec, Toleration } from '../kinds/pod-spec.ts'
+import { holds } from '../objects/label-selector.ts'
 
 /** True if the node matches the pod's node selector and required node affinity. */
 export function isWanted({ nodeSelector = {}, affinity }: PodSpec, node: Node): boolean {

@@ -1,8 +1,8 @@
-import type { Node } from '../kinds/node.js'
-import { isFinished, type Pod } from '../kinds/pod.js'
-import { controllerOf } from '../objects/api-object.js'
-import { type LabelSelector, matchesSelector } from '../objects/label-selector.js'
-import { thousandths, wholeUnits } from '../objects/quantity.js'
+import type { Node } from '../kinds/node.ts'
+import { isFinished, type Pod } from '../kinds/pod.ts'
+import { controllerOf } from '../objects/api-object.ts'
+import { type LabelSelector, matchesSelector } from '../objects/label-selector.ts'
+import { thousandths, wholeUnits } from '../objects/quantity.ts'
 
 interface Use {
   readonly pods: Pod[]

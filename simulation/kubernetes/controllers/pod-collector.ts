@@ -1,9 +1,9 @@
-import { NODES } from '../kinds/node.js'
-import { PODS, type Pod } from '../kinds/pod.js'
-import { deleteObject } from '../objects/deletion.js'
-import type { ObjectIndex } from '../objects/object-index.js'
-import type { Change, Store } from '../objects/store.js'
-import type { Controller } from './controller.js'
+import { NODES } from '../kinds/node.ts'
+import { PODS, type Pod } from '../kinds/pod.ts'
+import { deleteObject } from '../objects/deletion.ts'
+import type { ObjectIndex } from '../objects/object-index.ts'
+import type { Change, Store } from '../objects/store.ts'
+import type { Controller } from './controller.ts'
 
 /** Time between the deletion of a node and the deletion of its pods. The node may register again during this time. */
 const QUARANTINE_MS = 40_000

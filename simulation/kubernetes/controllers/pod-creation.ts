@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
-import { isFinished, PODS, type Pod } from '../kinds/pod.js'
-import type { PodSpec } from '../kinds/pod-spec.js'
-import type { PodTemplate, Workload } from '../kinds/workload.js'
-import { controllerOf, isTerminating, type JsonObject, type OwnerReference } from '../objects/api-object.js'
-import type { ObjectIndex } from '../objects/object-index.js'
-import { apiVersionOf, type Resource } from '../objects/resource.js'
-import type { Store } from '../objects/store.js'
+import { isFinished, PODS, type Pod } from '../kinds/pod.ts'
+import type { PodSpec } from '../kinds/pod-spec.ts'
+import type { PodTemplate, Workload } from '../kinds/workload.ts'
+import { controllerOf, isTerminating, type JsonObject, type OwnerReference } from '../objects/api-object.ts'
+import type { ObjectIndex } from '../objects/object-index.ts'
+import { apiVersionOf, type Resource } from '../objects/resource.ts'
+import type { Store } from '../objects/store.ts'
 
 /** Index of pods by the UID of their owner. */
 export type PodsByOwner = ObjectIndex<Pod>

@@ -1,11 +1,11 @@
 // Source: Kubernetes, pkg/scheduler/framework/plugins/podtopologyspread/filtering.go.
 
-import type { Node } from '../kinds/node.js'
-import type { Pod } from '../kinds/pod.js'
-import { isTerminating } from '../objects/api-object.js'
-import { matchesSelector } from '../objects/label-selector.js'
-import { isWanted, untolerated } from './node-fit.js'
-import type { NodeRoom } from './node-room.js'
+import type { Node } from '../kinds/node.ts'
+import type { Pod } from '../kinds/pod.ts'
+import { isTerminating } from '../objects/api-object.ts'
+import { matchesSelector } from '../objects/label-selector.ts'
+import { isWanted, untolerated } from './node-fit.ts'
+import type { NodeRoom } from './node-room.ts'
 
 /** Returns the filter for the strict spreads of one pod. */
 export function spreadFilter(pod: Pod, room: NodeRoom): (node: Node) => boolean {

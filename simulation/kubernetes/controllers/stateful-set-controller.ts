@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
-import { isFinished, PODS, type Pod } from '../kinds/pod.js'
-import { STATEFUL_SETS, type StatefulSet } from '../kinds/workload.js'
-import { isTerminating, isTrue } from '../objects/api-object.js'
-import { deleteObject } from '../objects/deletion.js'
-import type { Registry } from '../objects/registry.js'
-import type { Change, Store } from '../objects/store.js'
-import { availabilityOf } from './availability.js'
-import type { Controller } from './controller.js'
-import { hashOf, type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.js'
+import { isFinished, PODS, type Pod } from '../kinds/pod.ts'
+import { STATEFUL_SETS, type StatefulSet } from '../kinds/workload.ts'
+import { isTerminating, isTrue } from '../objects/api-object.ts'
+import { deleteObject } from '../objects/deletion.ts'
+import type { Registry } from '../objects/registry.ts'
+import type { Change, Store } from '../objects/store.ts'
+import { availabilityOf } from './availability.ts'
+import type { Controller } from './controller.ts'
+import { hashOf, type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.ts'
 
 /**
  * Keeps the pods `name-0`, `name-1`, … of a StatefulSet. Recreates a pod only after the old pod with that name is

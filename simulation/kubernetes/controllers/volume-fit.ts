@@ -1,8 +1,8 @@
-import type { Node } from '../kinds/node.js'
-import type { Pod } from '../kinds/pod.js'
-import { CLAIMS, VOLUMES } from '../kinds/volume.js'
-import type { Store } from '../objects/store.js'
-import { meetsTerm } from './node-fit.js'
+import type { Node } from '../kinds/node.ts'
+import type { Pod } from '../kinds/pod.ts'
+import { CLAIMS, VOLUMES } from '../kinds/volume.ts'
+import type { Store } from '../objects/store.ts'
+import { meetsTerm } from './node-fit.ts'
 
 /** True if the node matches the affinity of each bound volume, as in kube-scheduler's plugin VolumeBinding. */
 export function reachesVolumes(store: Store, { metadata, spec }: Pod, node: Node): boolean {

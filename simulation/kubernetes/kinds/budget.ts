@@ -1,6 +1,6 @@
-import type { ApiObject, Condition } from '../objects/api-object.js'
-import type { LabelSelector } from '../objects/label-selector.js'
-import { defineResource, type FieldProblem } from '../objects/resource.js'
+import type { ApiObject, Condition } from '../objects/api-object.ts'
+import type { LabelSelector } from '../objects/label-selector.ts'
+import { defineResource, type FieldProblem } from '../objects/resource.ts'
 
 export interface Budget extends ApiObject {
   readonly spec: BudgetSpec

@@ -1,6 +1,6 @@
-import { DecodeError } from '../objects/api-error.js'
-import type { ApiObject } from '../objects/api-object.js'
-import { defineResource } from '../objects/resource.js'
+import { DecodeError } from '../objects/api-error.ts'
+import type { ApiObject } from '../objects/api-object.ts'
+import { defineResource } from '../objects/resource.ts'
 
 interface ConfigMap extends ApiObject {
   readonly data?: Readonly<Record<string, unknown>>

@@ -1,5 +1,5 @@
-import type { LabelSelector } from '../objects/label-selector.js'
-import type { FieldProblem } from '../objects/resource.js'
+import type { LabelSelector } from '../objects/label-selector.ts'
+import type { FieldProblem } from '../objects/resource.ts'
 
 export interface PodSpec {
   readonly nodeName?: string

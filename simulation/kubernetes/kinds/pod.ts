@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import { forbidden } from '../objects/api-error.js'
-import { type ApiObject, type Condition, timestamp, withCondition } from '../objects/api-object.js'
-import { defineResource, type FieldProblem } from '../objects/resource.js'
-import { completePodSpec, containerProblems, type PodSpec, qualityOf } from './pod-spec.js'
-import { PRIORITY_CLASSES } from './priority-class.js'
+import { forbidden } from '../objects/api-error.ts'
+import { type ApiObject, type Condition, timestamp, withCondition } from '../objects/api-object.ts'
+import { defineResource, type FieldProblem } from '../objects/resource.ts'
+import { completePodSpec, containerProblems, type PodSpec, qualityOf } from './pod-spec.ts'
+import { PRIORITY_CLASSES } from './priority-class.ts'
 
 export interface Pod extends ApiObject {
   readonly spec: PodSpec

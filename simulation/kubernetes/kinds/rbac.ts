@@ -1,5 +1,5 @@
-import type { ApiObject } from '../objects/api-object.js'
-import { defineResource } from '../objects/resource.js'
+import type { ApiObject } from '../objects/api-object.ts'
+import { defineResource } from '../objects/resource.ts'
 
 export interface Role extends ApiObject {
   readonly rules?: readonly Rule[]

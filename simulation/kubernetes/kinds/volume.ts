@@ -1,6 +1,6 @@
-import type { ApiObject } from '../objects/api-object.js'
-import { defineResource, type FieldProblem } from '../objects/resource.js'
-import type { NodeSelectorTerm } from './pod-spec.js'
+import type { ApiObject } from '../objects/api-object.ts'
+import { defineResource, type FieldProblem } from '../objects/resource.ts'
+import type { NodeSelectorTerm } from './pod-spec.ts'
 
 /**
  * Describes a volume that is attached to a node. Tests create and delete these objects, because the simulation has no

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ApiObject, Condition, Labels } from '../objects/api-object.js'
-import { type LabelSelector, matchesSelector } from '../objects/label-selector.js'
-import { defineResource, type FieldProblem, type Resource } from '../objects/resource.js'
-import { completePodSpec, containerProblems, type PodSpec } from './pod-spec.js'
+import type { ApiObject, Condition, Labels } from '../objects/api-object.ts'
+import { type LabelSelector, matchesSelector } from '../objects/label-selector.ts'
+import { defineResource, type FieldProblem, type Resource } from '../objects/resource.ts'
+import { completePodSpec, containerProblems, type PodSpec } from './pod-spec.ts'
 
 /** An object that creates pods from a template, such as a Deployment. */
 export interface Workload extends ApiObject {

@@ -1,4 +1,4 @@
-import type { FieldProblem, Resource } from './resource.js'
+import type { FieldProblem, Resource } from './resource.ts'
 
 /** The response to a failed request, and to some successful requests such as a deletion. */
 export interface Status {

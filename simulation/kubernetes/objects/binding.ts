@@ -1,8 +1,8 @@
-import { PODS, withPodCondition } from '../kinds/pod.js'
-import { badRequest, conflict, notFound, type Status, success } from './api-error.js'
-import { isTerminating, type JsonObject, partOf } from './api-object.js'
-import type { Resource } from './resource.js'
-import type { Store } from './store.js'
+import { PODS, withPodCondition } from '../kinds/pod.ts'
+import { badRequest, conflict, notFound, type Status, success } from './api-error.ts'
+import { isTerminating, type JsonObject, partOf } from './api-object.ts'
+import type { Resource } from './resource.ts'
+import type { Store } from './store.ts'
 
 /** In error messages about bindings, the API server calls the resource `pods/binding`. */
 const BINDING: Resource = { ...(PODS as Resource), plural: 'pods/binding' }

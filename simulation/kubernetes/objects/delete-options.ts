@@ -1,4 +1,4 @@
-import { isJsonObject } from './api-object.js'
+import { isJsonObject } from './api-object.ts'
 
 /** The delete options that the simulation supports. Dependent objects are always deleted in the background. */
 export interface DeleteOptions {

@@ -1,11 +1,11 @@
-import { NAMESPACES, SYSTEM_NAMESPACES } from '../kinds/namespace.js'
-import { isFinished, PODS, type Pod } from '../kinds/pod.js'
-import { forbidden, notFound, preconditionFailed, type Status, success } from './api-error.js'
-import { type ApiObject, isTerminating, timestamp } from './api-object.js'
-import type { DeleteOptions } from './delete-options.js'
-import { isReleased } from './registry.js'
-import type { Resource } from './resource.js'
-import type { Store } from './store.js'
+import { NAMESPACES, SYSTEM_NAMESPACES } from '../kinds/namespace.ts'
+import { isFinished, PODS, type Pod } from '../kinds/pod.ts'
+import { forbidden, notFound, preconditionFailed, type Status, success } from './api-error.ts'
+import { type ApiObject, isTerminating, timestamp } from './api-object.ts'
+import type { DeleteOptions } from './delete-options.ts'
+import { isReleased } from './registry.ts'
+import type { Resource } from './resource.ts'
+import type { Store } from './store.ts'
 
 /**
  * Deletes an object, or marks the object for deletion. A pod on a node stays until the kubelet reports that the pod has

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BUDGETS, type Budget } from '../kinds/budget.js'
-import { isFinished, PODS, type Pod, withPodCondition } from '../kinds/pod.js'
-import { ApiError, badRequest, forbidden, notFound, type Status, success } from './api-error.js'
-import { isTerminating, isTrue, type JsonObject, partOf, timestamp, withCondition } from './api-object.js'
-import { type DeleteOptions, readDeleteOptions } from './delete-options.js'
-import { deleteObject } from './deletion.js'
-import { matchesSelector } from './label-selector.js'
-import type { Store } from './store.js'
+import { BUDGETS, type Budget } from '../kinds/budget.ts'
+import { isFinished, PODS, type Pod, withPodCondition } from '../kinds/pod.ts'
+import { ApiError, badRequest, forbidden, notFound, type Status, success } from './api-error.ts'
+import { isTerminating, isTrue, type JsonObject, partOf, timestamp, withCondition } from './api-object.ts'
+import { type DeleteOptions, readDeleteOptions } from './delete-options.ts'
+import { deleteObject } from './deletion.ts'
+import { matchesSelector } from './label-selector.ts'
+import type { Store } from './store.ts'
 
 /** Maximum number of attempts to delete an evicted pod. A conflict causes a new attempt. */
 const TRIES = 20

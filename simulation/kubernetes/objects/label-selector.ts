@@ -1,5 +1,5 @@
-import { badRequest } from './api-error.js'
-import type { Labels } from './api-object.js'
+import { badRequest } from './api-error.ts'
+import type { Labels } from './api-object.ts'
 
 /** A label selector as it appears in the spec of an object. */
 export interface LabelSelector {

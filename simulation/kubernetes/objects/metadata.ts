@@ -1,7 +1,7 @@
 import { randomInt, randomUUID } from 'node:crypto'
-import { DecodeError } from './api-error.js'
-import { isJsonObject, type JsonObject, type Labels, type ObjectMeta, timestamp } from './api-object.js'
-import type { FieldProblem, Resource } from './resource.js'
+import { DecodeError } from './api-error.ts'
+import { isJsonObject, type JsonObject, type Labels, type ObjectMeta, timestamp } from './api-object.ts'
+import type { FieldProblem, Resource } from './resource.ts'
 
 /** Metadata fields that a client may set, in addition to the name. */
 type Wishes = Partial<Pick<ObjectMeta, 'generateName' | 'labels' | 'annotations' | 'finalizers' | 'ownerReferences'>>

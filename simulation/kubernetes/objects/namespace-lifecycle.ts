@@ -1,7 +1,7 @@
-import { NAMESPACES } from '../kinds/namespace.js'
-import { forbidden, notFound } from './api-error.js'
-import { isTerminating, type ObjectMeta } from './api-object.js'
-import type { Look, Resource } from './resource.js'
+import { NAMESPACES } from '../kinds/namespace.ts'
+import { forbidden, notFound } from './api-error.ts'
+import { isTerminating, type ObjectMeta } from './api-object.ts'
+import type { Look, Resource } from './resource.ts'
 
 /** Throws `ApiError` if the namespace of a new object does not exist or is terminating. */
 export function checkNamespace(

@@ -1,6 +1,6 @@
-import type { ApiObject } from './api-object.js'
-import type { Resource } from './resource.js'
-import { type Change, keyOfObject, type Store } from './store.js'
+import type { ApiObject } from './api-object.ts'
+import type { Resource } from './resource.ts'
+import { type Change, keyOfObject, type Store } from './store.ts'
 
 /** Finds objects of one kind by a value, such as the node of a pod, without reading all objects. */
 export class ObjectIndex<T extends ApiObject> {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import { ApiError, alreadyExists, badRequest, conflict, invalid, modified, notFound } from './api-error.js'
-import { type ApiObject, isTerminating, type JsonObject, partOf } from './api-object.js'
-import { metadataProblems, nameProblems, newMetadata, updatedMetadata } from './metadata.js'
-import { checkNamespace } from './namespace-lifecycle.js'
-import { apiVersionOf, type FieldProblem, type Resource } from './resource.js'
-import type { Store } from './store.js'
-import { tidy } from './tidy.js'
+import { ApiError, alreadyExists, badRequest, conflict, invalid, modified, notFound } from './api-error.ts'
+import { type ApiObject, isTerminating, type JsonObject, partOf } from './api-object.ts'
+import { metadataProblems, nameProblems, newMetadata, updatedMetadata } from './metadata.ts'
+import { checkNamespace } from './namespace-lifecycle.ts'
+import { apiVersionOf, type FieldProblem, type Resource } from './resource.ts'
+import type { Store } from './store.ts'
+import { tidy } from './tidy.ts'
 
 export interface WriteOptions {
   /** If true, the server checks the request but stores nothing. */

@@ -1,4 +1,4 @@
-import type { ApiObject } from './api-object.js'
+import type { ApiObject } from './api-object.ts'
 
 export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection'
 

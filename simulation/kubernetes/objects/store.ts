@@ -1,7 +1,7 @@
-import { Changes, type Unsubscribe } from '../../changes.js'
-import { expired } from './api-error.js'
-import type { ApiObject } from './api-object.js'
-import type { Look, Resource } from './resource.js'
+import { Changes, type Unsubscribe } from '../../changes.ts'
+import { expired } from './api-error.ts'
+import type { ApiObject } from './api-object.ts'
+import type { Look, Resource } from './resource.ts'
 
 /** One write to the store. `before` is null for a new object. */
 export interface Change {

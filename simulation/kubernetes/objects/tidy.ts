@@ -1,6 +1,6 @@
-import { DecodeError } from './api-error.js'
-import { isJsonObject, type JsonObject } from './api-object.js'
-import { canonicalQuantity } from './quantity.js'
+import { DecodeError } from './api-error.ts'
+import { isJsonObject, type JsonObject } from './api-object.ts'
+import { canonicalQuantity } from './quantity.ts'
 
 /** Fields whose content the API server stores exactly as the client sent it. */
 const VERBATIM = new Set(['labels', 'annotations', 'data', 'binaryData', 'matchLabels', 'nodeSelector'])

@@ -1,6 +1,6 @@
 import { applyPatch, type Operation, Pointer } from 'rfc6902'
-import { ApiError, badRequest } from '../objects/api-error.js'
-import { isJsonObject, type JsonObject } from '../objects/api-object.js'
+import { ApiError, badRequest } from '../objects/api-error.ts'
+import { isJsonObject, type JsonObject } from '../objects/api-object.ts'
 
 /**
  * Applies a JSON Patch (RFC 6902). Throws an `ApiError` with code 400 if the patch is not a list, or with code 422 if

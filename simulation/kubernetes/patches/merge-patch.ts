@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../objects/api-object.js'
+import { isJsonObject, type JsonObject } from '../objects/api-object.ts'
 
 /**
  * Applies a JSON Merge Patch (RFC 7386): merges objects, removes fields that are null in the patch, and replaces all

@@ -1,9 +1,9 @@
 import { parse } from 'yaml'
-import { ApiError, badRequest } from '../objects/api-error.js'
-import { isJsonObject, type JsonObject } from '../objects/api-object.js'
-import { jsonPatch } from './json-patch.js'
-import { mergePatch } from './merge-patch.js'
-import { strategicMergePatch } from './strategic-merge-patch.js'
+import { ApiError, badRequest } from '../objects/api-error.ts'
+import { isJsonObject, type JsonObject } from '../objects/api-object.ts'
+import { jsonPatch } from './json-patch.ts'
+import { mergePatch } from './merge-patch.ts'
+import { strategicMergePatch } from './strategic-merge-patch.ts'
 
 /** The parsed patch of a PATCH request. */
 export interface Patch {

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../objects/api-object.js'
+import { isJsonObject, type JsonObject } from '../objects/api-object.ts'
 
 /**
  * Maps the name of a list to the field that identifies its items. A patch merges these lists item by item, and replaces

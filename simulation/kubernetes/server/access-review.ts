@@ -1,6 +1,6 @@
-import type { Look } from '../objects/resource.js'
-import { isAllowed } from './authorize.js'
-import { MASTERS, type User } from './users.js'
+import type { Look } from '../objects/resource.ts'
+import { isAllowed } from './authorize.ts'
+import { MASTERS, type User } from './users.ts'
 
 export const ACCESS_REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews'
 

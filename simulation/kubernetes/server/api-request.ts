@@ -1,7 +1,7 @@
-import { badRequest, methodNotAllowed, noSuchResource } from '../objects/api-error.js'
-import type { Resource, Verb } from '../objects/resource.js'
-import { findResource, isServed } from '../objects/resources.js'
-import { type FieldSelector, parseFieldSelector } from './field-selector.js'
+import { badRequest, methodNotAllowed, noSuchResource } from '../objects/api-error.ts'
+import type { Resource, Verb } from '../objects/resource.ts'
+import { findResource, isServed } from '../objects/resources.ts'
+import { type FieldSelector, parseFieldSelector } from './field-selector.ts'
 
 export type ApiRequest = ResourceRequest | PathRequest
 

@@ -1,23 +1,23 @@
 import { randomUUID } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { gzipSync } from 'node:zlib'
-import { PODS } from '../kinds/pod.js'
-import { ApiError, methodNotAllowed, noSuchResource, notFound, type Status } from '../objects/api-error.js'
-import type { ApiObject } from '../objects/api-object.js'
-import type { Registry } from '../objects/registry.js'
-import type { Resource } from '../objects/resource.js'
-import { ACCESS_REVIEWS, reviewAccess } from './access-review.js'
-import { type ApiRequest, type ResourceRequest, readRequest } from './api-request.js'
-import { type AuditLog, type AuditRecord, WRITING_VERBS } from './audit-log.js'
-import { authorize } from './authorize.js'
-import { discover } from './discovery.js'
-import type { Gate } from './gate.js'
-import { healthAt } from './health.js'
-import { listPage, parseVersion } from './list.js'
-import { sendPodLog } from './pod-log.js'
-import { type Form, formOf, inForm, listInForm } from './representation.js'
-import { KUBELETS, type User, type Users } from './users.js'
-import { startWatch } from './watch.js'
+import { PODS } from '../kinds/pod.ts'
+import { ApiError, methodNotAllowed, noSuchResource, notFound, type Status } from '../objects/api-error.ts'
+import type { ApiObject } from '../objects/api-object.ts'
+import type { Registry } from '../objects/registry.ts'
+import type { Resource } from '../objects/resource.ts'
+import { ACCESS_REVIEWS, reviewAccess } from './access-review.ts'
+import { type ApiRequest, type ResourceRequest, readRequest } from './api-request.ts'
+import { type AuditLog, type AuditRecord, WRITING_VERBS } from './audit-log.ts'
+import { authorize } from './authorize.ts'
+import { discover } from './discovery.ts'
+import type { Gate } from './gate.ts'
+import { healthAt } from './health.ts'
+import { listPage, parseVersion } from './list.ts'
+import { sendPodLog } from './pod-log.ts'
+import { type Form, formOf, inForm, listInForm } from './representation.ts'
+import { KUBELETS, type User, type Users } from './users.ts'
+import { startWatch } from './watch.ts'
 import {
   type Body,
   handleCreate,
@@ -27,7 +27,7 @@ import {
   handleUpdate,
   inNamespace,
   isCreatingUpdate,
-} from './write-requests.js'
+} from './write-requests.ts'
 
 export interface ApiServerParts {
   readonly registry: Registry

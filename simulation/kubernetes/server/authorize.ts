@@ -6,11 +6,11 @@ import {
   type RoleBinding,
   type Rule,
   type Subject,
-} from '../kinds/rbac.js'
-import { ApiError, forbidden } from '../objects/api-error.js'
-import type { Look } from '../objects/resource.js'
-import type { ApiRequest, PathRequest, ResourceRequest } from './api-request.js'
-import { MASTERS, type User } from './users.js'
+} from '../kinds/rbac.ts'
+import { ApiError, forbidden } from '../objects/api-error.ts'
+import type { Look } from '../objects/resource.ts'
+import type { ApiRequest, PathRequest, ResourceRequest } from './api-request.ts'
+import { MASTERS, type User } from './users.ts'
 
 /** Checks the request against the Roles and ClusterRoles of the user. Throws `ApiError` 403 if no rule allows it. */
 export function authorize(look: Look, user: User, request: ApiRequest): void {

@@ -1,6 +1,6 @@
-import { PODS } from '../kinds/pod.js'
-import { apiVersionOf, type Resource } from '../objects/resource.js'
-import { RESOURCES } from '../objects/resources.js'
+import { PODS } from '../kinds/pod.ts'
+import { apiVersionOf, type Resource } from '../objects/resource.ts'
+import { RESOURCES } from '../objects/resources.ts'
 
 /** The Kubernetes release that this API server simulates. */
 const VERSION = { major: '1', minor: '36', gitVersion: 'v1.36.0' }

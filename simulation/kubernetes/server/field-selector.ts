@@ -1,6 +1,6 @@
-import { badRequest } from '../objects/api-error.js'
-import { type ApiObject, isJsonObject } from '../objects/api-object.js'
-import type { Resource } from '../objects/resource.js'
+import { badRequest } from '../objects/api-error.ts'
+import { type ApiObject, isJsonObject } from '../objects/api-object.ts'
+import type { Resource } from '../objects/resource.ts'
 
 interface Requirement {
   readonly field: string

@@ -1,4 +1,4 @@
-import { Changes, type Unsubscribe } from '../../changes.js'
+import { Changes, type Unsubscribe } from '../../changes.ts'
 
 /** While the gate is closed, callers of `passed` wait. Tests use this to make a server hang without losing requests. */
 export class Gate {

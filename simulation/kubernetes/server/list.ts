@@ -1,9 +1,9 @@
-import { ApiError, badRequest, expired } from '../objects/api-error.js'
-import type { ApiObject } from '../objects/api-object.js'
-import { parseLabelSelector } from '../objects/label-selector.js'
-import type { Store } from '../objects/store.js'
-import { fieldSelectorIn, numberIn, type ResourceRequest } from './api-request.js'
-import { type Form, listInForm } from './representation.js'
+import { ApiError, badRequest, expired } from '../objects/api-error.ts'
+import type { ApiObject } from '../objects/api-object.ts'
+import { parseLabelSelector } from '../objects/label-selector.ts'
+import type { Store } from '../objects/store.ts'
+import { fieldSelectorIn, numberIn, type ResourceRequest } from './api-request.ts'
+import { type Form, listInForm } from './representation.ts'
 
 interface Position {
   /** All pages of the list show the objects at this resource version. */

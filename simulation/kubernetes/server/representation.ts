@@ -1,7 +1,7 @@
-import { ApiError } from '../objects/api-error.js'
-import type { ApiObject } from '../objects/api-object.js'
-import { apiVersionOf, type Resource } from '../objects/resource.js'
-import { columnsOf } from './columns.js'
+import { ApiError } from '../objects/api-error.ts'
+import type { ApiObject } from '../objects/api-object.ts'
+import { apiVersionOf, type Resource } from '../objects/resource.ts'
+import { columnsOf } from './columns.ts'
 
 /** The format of objects in a response: complete, only metadata, or table rows for kubectl. */
 export type Form = 'whole' | 'metadata' | 'table'

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { unauthorized } from '../objects/api-error.js'
+import { unauthorized } from '../objects/api-error.ts'
 
 export interface User {
   readonly name: string

@@ -1,11 +1,11 @@
-import { type NodePods, withoutSharedBudgets } from '../../core/drain/disruption-budgets.js'
-import type { Finding } from '../../core/findings/finding.js'
-import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/model/batch.js'
-import { isMaintenance } from '../../core/model/node-drain.js'
-import type { BudgetRecord } from '../../core/model/pods.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import type { WorkloadReader } from '../workloads/workload-reader.js'
+import { type NodePods, withoutSharedBudgets } from '../../core/drain/disruption-budgets.ts'
+import type { Finding } from '../../core/findings/finding.ts'
+import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/model/batch.ts'
+import { isMaintenance } from '../../core/model/node-drain.ts'
+import type { BudgetRecord } from '../../core/model/pods.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import type { WorkloadReader } from '../workloads/workload-reader.ts'
 
 const LISTS_AT_ONCE = 10
 

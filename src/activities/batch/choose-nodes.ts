@@ -1,13 +1,13 @@
-import type { Choice } from '../../api/workloads.js'
-import { sayNodeWaits } from '../../core/monitoring/shared-reasons.js'
-import { bounded } from '../../core/text/lists.js'
-import type { ReadNodes } from '../cluster/facts.js'
-import { hostsConfirm } from '../cluster/host-reads.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { type Seen, timeLimit, waitFor } from '../run/wait.js'
-import { readOutages } from '../workloads/read-outages.js'
-import { type Decision, decideBatch } from './decide-batch.js'
-import { type ChoiceInput, readForChoice } from './read-for-choice.js'
+import type { Choice } from '../../api/workloads.ts'
+import { sayNodeWaits } from '../../core/monitoring/shared-reasons.ts'
+import { bounded } from '../../core/text/lists.ts'
+import type { ReadNodes } from '../cluster/facts.ts'
+import { hostsConfirm } from '../cluster/host-reads.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { type Seen, timeLimit, waitFor } from '../run/wait.ts'
+import { readOutages } from '../workloads/read-outages.ts'
+import { type Decision, decideBatch } from './decide-batch.ts'
+import { type ChoiceInput, readForChoice } from './read-for-choice.ts'
 
 /**
  * Chooses the nodes of the next batch. Temporal records each choice, so a replay does not depend on these rules.

@@ -1,13 +1,13 @@
-import type { RolloutActivities } from '../../api/activities.js'
-import type { RolloutFacts } from '../../core/choice/work.js'
-import { isOutOfDate, type Member } from '../../core/model/member.js'
-import type { ClusterFacts } from '../cluster/facts.js'
-import { type ReadNodes, readFacts } from '../cluster/facts.js'
-import { rolloutFacts } from '../cluster/rollout-facts.js'
-import type { Step } from '../run/define-step.js'
-import type { ChangedFacts } from '../workloads/changed-facts.js'
-import { changedFactsOf } from '../workloads/changed-facts.js'
-import { withPodOrder } from './pod-order.js'
+import type { RolloutActivities } from '../../api/activities.ts'
+import type { RolloutFacts } from '../../core/choice/work.ts'
+import { isOutOfDate, type Member } from '../../core/model/member.ts'
+import type { ClusterFacts } from '../cluster/facts.ts'
+import { type ReadNodes, readFacts } from '../cluster/facts.ts'
+import { rolloutFacts } from '../cluster/rollout-facts.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ChangedFacts } from '../workloads/changed-facts.ts'
+import { changedFactsOf } from '../workloads/changed-facts.ts'
+import { withPodOrder } from './pod-order.ts'
 
 export type ChoiceInput = Parameters<RolloutActivities['chooseNodes']>[0]
 

@@ -1,12 +1,12 @@
-import { failure } from '../../api/failures.js'
-import { sayFinding } from '../../core/findings/finding.js'
-import { isSameRollout } from '../../core/model/holder.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import { portErrorKind } from '../../ports/errors.js'
-import { providerIsBusy } from '../cluster/this-cluster.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
-import { beginStrategies } from '../strategies/once-per-rollout.js'
+import { failure } from '../../api/failures.ts'
+import { sayFinding } from '../../core/findings/finding.ts'
+import { isSameRollout } from '../../core/model/holder.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import { providerIsBusy } from '../cluster/this-cluster.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
+import { beginStrategies } from '../strategies/once-per-rollout.ts'
 
 const MOST_CONFLICTS = 3
 

@@ -1,7 +1,7 @@
-import type { NamedSize, Resize } from '../../core/capacity/resize.js'
-import type { Size } from '../../core/model/machine.js'
-import type { Member } from '../../core/model/member.js'
-import type { Step } from '../run/define-step.js'
+import type { NamedSize, Resize } from '../../core/capacity/resize.ts'
+import type { Size } from '../../core/model/machine.ts'
+import type { Member } from '../../core/model/member.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Returns the new sizes of these nodes. Leaves out nodes that keep their size, and sizes that are unknown. */
 export async function readResizes({ connections, attempt }: Step, members: readonly Member[]): Promise<Resize[]> {

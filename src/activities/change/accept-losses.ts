@@ -1,12 +1,12 @@
-import { attemptAnnotation, MARK_KEYS } from '../../core/marks/marks.js'
-import type { Member } from '../../core/model/member.js'
-import { faultsOf, isLoss } from '../../core/offer/faults.js'
-import { withoutLosses } from '../../core/offer/losses.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import { changeNode } from '../node/change-node.js'
-import type { Step } from '../run/define-step.js'
-import { type Diminished, lossesSinceMark } from '../workloads/read-losses.js'
-import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { attemptAnnotation, MARK_KEYS } from '../../core/marks/marks.ts'
+import type { Member } from '../../core/model/member.ts'
+import { faultsOf, isLoss } from '../../core/offer/faults.ts'
+import { withoutLosses } from '../../core/offer/losses.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import { changeNode } from '../node/change-node.ts'
+import type { Step } from '../run/define-step.ts'
+import { type Diminished, lossesSinceMark } from '../workloads/read-losses.ts'
+import { READS_AT_ONCE } from '../workloads/workload-reader.ts'
 
 /** Finds the failed nodes that can return to service once a person has accepted their losses. */
 export async function diminishedNodes(step: Step, failed: readonly Member[]): Promise<Diminished[]> {

@@ -1,11 +1,11 @@
-import type { Baseline } from '../../core/model/baseline.js'
-import type { Change } from '../../core/model/change.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import { afterAcceptance, baselineOf, emptyBaseline, withFirstLook } from '../../core/workloads/baseline.js'
-import { isShaky } from '../../core/workloads/waiting.js'
-import type { Step } from '../run/define-step.js'
-import { judgeAll } from '../workloads/stored-baseline.js'
+import type { Baseline } from '../../core/model/baseline.ts'
+import type { Change } from '../../core/model/change.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import { afterAcceptance, baselineOf, emptyBaseline, withFirstLook } from '../../core/workloads/baseline.ts'
+import { isShaky } from '../../core/workloads/waiting.ts'
+import type { Step } from '../run/define-step.ts'
+import { judgeAll } from '../workloads/stored-baseline.ts'
 
 /** Finds the workloads that are worse than before the failed changes. In the new baseline, that damage is old. */
 export async function acceptWorkloads(

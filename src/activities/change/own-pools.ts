@@ -1,11 +1,11 @@
-import { closedIn } from '../../core/change/closed.js'
-import { reservedPools } from '../../core/change/other-specs.js'
-import type { Finding } from '../../core/findings/finding.js'
-import { goalOf } from '../../core/goals/table.js'
-import { isOutOfDate, type Member } from '../../core/model/member.js'
-import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.js'
-import { type ClusterFacts, readFacts } from '../cluster/facts.js'
-import type { Step } from '../run/define-step.js'
+import { closedIn } from '../../core/change/closed.ts'
+import { reservedPools } from '../../core/change/other-specs.ts'
+import type { Finding } from '../../core/findings/finding.ts'
+import { goalOf } from '../../core/goals/table.ts'
+import { isOutOfDate, type Member } from '../../core/model/member.ts'
+import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.ts'
+import { type ClusterFacts, readFacts } from '../cluster/facts.ts'
+import type { Step } from '../run/define-step.ts'
 
 interface Narrowed {
   readonly spec: RolloutSpec

@@ -1,12 +1,12 @@
-import { isOwn } from '../../core/change/events.js'
-import { leftBy, whyUncleared } from '../../core/change/verdict.js'
-import { hasTraces, isLeft } from '../../core/cluster/reach.js'
-import type { Change, OwedHook } from '../../core/model/change.js'
-import { keyOf } from '../../core/model/machine-key.js'
-import type { Member } from '../../core/model/member.js'
-import { readFacts } from '../cluster/facts.js'
-import { scopeOfAllWork } from '../cluster/host-reads.js'
-import { defineStep } from '../run/define-step.js'
+import { isOwn } from '../../core/change/events.ts'
+import { leftBy, whyUncleared } from '../../core/change/verdict.ts'
+import { hasTraces, isLeft } from '../../core/cluster/reach.ts'
+import type { Change, OwedHook } from '../../core/model/change.ts'
+import { keyOf } from '../../core/model/machine-key.ts'
+import type { Member } from '../../core/model/member.ts'
+import { readFacts } from '../cluster/facts.ts'
+import { scopeOfAllWork } from '../cluster/host-reads.ts'
+import { defineStep } from '../run/define-step.ts'
 
 export const readChanges = defineStep<'readChanges'>(
   { does: 'read the open change of', refusedAs: 'PreflightFailed' },

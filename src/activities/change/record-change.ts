@@ -1,7 +1,7 @@
-import { isOwn, withEvents } from '../../core/change/events.js'
-import { isAnothers } from '../../core/model/record.js'
-import { defineStep, leaseLost } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
+import { isOwn, withEvents } from '../../core/change/events.ts'
+import { isAnothers } from '../../core/model/record.ts'
+import { defineStep, leaseLost } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
 
 export const recordChange = defineStep<'recordChange'>(
   { does: 'record the change of', refusedAs: 'PreflightFailed' },

@@ -1,12 +1,12 @@
-import type { Membership } from '../../core/cluster/membership.js'
-import type { GoalFacts } from '../../core/goals/goal.js'
-import type { Inventory } from '../../core/hosts/inventory.js'
-import type { Change } from '../../core/model/change.js'
-import type { Machine } from '../../core/model/machine.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import type { MachineGroup } from '../../ports/machines.js'
-import type { Versioned } from '../../ports/records.js'
+import type { Membership } from '../../core/cluster/membership.ts'
+import type { GoalFacts } from '../../core/goals/goal.ts'
+import type { Inventory } from '../../core/hosts/inventory.ts'
+import type { Change } from '../../core/model/change.ts'
+import type { Machine } from '../../core/model/machine.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import type { MachineGroup } from '../../ports/machines.ts'
+import type { Versioned } from '../../ports/records.ts'
 
 /** The state of the whole cluster: nodes, machines, pools and the data that noderoll stored. */
 export interface ClusterFacts extends GoalFacts, Pick<Membership, 'unclaimed' | 'problems'> {

@@ -1,7 +1,7 @@
-import { withEtcdMembers } from '../../core/cluster/etcd-members.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { unlessForbidden } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import { withEtcdMembers } from '../../core/cluster/etcd-members.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { unlessForbidden } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Notes on each of these nodes whether it runs an etcd member. */
 export async function readEtcdMembers(

@@ -1,11 +1,11 @@
-import { failure } from '../../api/failures.js'
-import { attention, type Finding, sayFinding } from '../../core/findings/finding.js'
-import { saidOnce } from '../../core/findings/said-once.js'
-import type { RolloutSpec } from '../../core/model/spec.js'
-import { sayNames, sayReasons } from '../../core/text/lists.js'
-import type { Step } from '../run/define-step.js'
-import { waitFor } from '../run/wait.js'
-import { type ClusterFacts, readFacts } from './facts.js'
+import { failure } from '../../api/failures.ts'
+import { attention, type Finding, sayFinding } from '../../core/findings/finding.ts'
+import { saidOnce } from '../../core/findings/said-once.ts'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import { sayNames, sayReasons } from '../../core/text/lists.ts'
+import type { Step } from '../run/define-step.ts'
+import { waitFor } from '../run/wait.ts'
+import { type ClusterFacts, readFacts } from './facts.ts'
 
 /** An autoscaler can add an instance at any time. Returns the cluster once each instance has its Node. */
 export async function untilJoined(step: Step, spec: RolloutSpec, first: ClusterFacts): Promise<ClusterFacts> {

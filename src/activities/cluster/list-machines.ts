@@ -1,5 +1,5 @@
-import type { Freshness, KeptReadsOf, Listing } from '../../ports/machines.js'
-import type { Step } from '../run/define-step.js'
+import type { Freshness, KeptReadsOf, Listing } from '../../ports/machines.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Only a wait of this length is worth a report. */
 const REPORT_AFTER_MS = 5_000

@@ -1,13 +1,13 @@
-import type { Applications } from '../../core/model/applications.js'
-import { union } from '../../core/model/change.js'
-import type { LastStop } from '../../core/model/last-stop.js'
-import type { Replicas, WorkloadId } from '../../core/model/workload-state.js'
-import { lastStopOf, withStateNow, workloadsIn } from '../../core/remedies/last-stop.js'
-import { isOfOperator } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
-import { readStateNow } from './read-state-now.js'
+import type { Applications } from '../../core/model/applications.ts'
+import { union } from '../../core/model/change.ts'
+import type { LastStop } from '../../core/model/last-stop.ts'
+import type { Replicas, WorkloadId } from '../../core/model/workload-state.ts'
+import { lastStopOf, withStateNow, workloadsIn } from '../../core/remedies/last-stop.ts'
+import { isOfOperator } from '../../core/workloads/workload.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ClusterFacts } from './facts.ts'
+import { readStateNow } from './read-state-now.ts'
 
 const GONE: Replicas = { ready: 0, wanted: 0 }
 

@@ -1,11 +1,11 @@
-import { rolesOf } from '../../core/cluster/drain-roles.js'
-import type { MoveFacts } from '../../core/forecast/old-nodes.js'
-import type { NodeDrain } from '../../core/model/node-drain.js'
-import type { WorkloadPolicy } from '../../core/model/spec.js'
-import { unlessForbidden } from '../../ports/errors.js'
-import type { ClusterPods } from '../../ports/workloads.js'
-import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
+import { rolesOf } from '../../core/cluster/drain-roles.ts'
+import type { MoveFacts } from '../../core/forecast/old-nodes.ts'
+import type { NodeDrain } from '../../core/model/node-drain.ts'
+import type { WorkloadPolicy } from '../../core/model/spec.ts'
+import { unlessForbidden } from '../../ports/errors.ts'
+import type { ClusterPods } from '../../ports/workloads.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ClusterFacts } from './facts.ts'
 
 /** Reads what may still need the old nodes of a move. */
 export async function readMove(

@@ -1,11 +1,11 @@
-import type { StateNow } from '../../core/model/applications.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import { downIn, runningNodes, stateNow } from '../../core/outages/state-now.js'
-import { PortError } from '../../ports/errors.js'
-import { inTime } from '../run/attempt.js'
-import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
+import type { StateNow } from '../../core/model/applications.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import { downIn, runningNodes, stateNow } from '../../core/outages/state-now.ts'
+import { PortError } from '../../ports/errors.ts'
+import { inTime } from '../run/attempt.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ClusterFacts } from './facts.ts'
 
 /** In a larger cluster, only the controllers count. */
 const MOST_PODS = 10_000

@@ -1,9 +1,9 @@
-import { withListedDevices, withVolumes } from '../../core/drain/ties.js'
-import type { VolumeRecord } from '../../core/drain/volumes.js'
-import { type Finding, warning } from '../../core/findings/finding.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import { unlessForbidden } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import { withListedDevices, withVolumes } from '../../core/drain/ties.ts'
+import type { VolumeRecord } from '../../core/drain/volumes.ts'
+import { type Finding, warning } from '../../core/findings/finding.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import { unlessForbidden } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
 
 const UNCHECKED: Finding = warning(
   'localVolumesUnchecked',

@@ -1,8 +1,8 @@
-import { needsRebootSignals } from '../../core/goals/reboot.js'
-import type { Machine, RebootSignal } from '../../core/model/machine.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import { capabilityOf, HOSTS_AT_ONCE } from '../../ports/machines.js'
-import type { Step } from '../run/define-step.js'
+import { needsRebootSignals } from '../../core/goals/reboot.ts'
+import type { Machine, RebootSignal } from '../../core/model/machine.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import { capabilityOf, HOSTS_AT_ONCE } from '../../ports/machines.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Asks each host whether it needs a reboot. */
 export async function readRebootSignals(

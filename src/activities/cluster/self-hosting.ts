@@ -1,7 +1,7 @@
-import type { SelfHosting } from '../../core/safety/self-hosting.js'
-import { isFullServiceName } from '../../core/safety/service-names.js'
-import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
+import type { SelfHosting } from '../../core/safety/self-hosting.ts'
+import { isFullServiceName } from '../../core/safety/service-names.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ClusterFacts } from './facts.ts'
 
 /** Finds out which noderoll workers run inside the target cluster, and whether Temporal runs there too. */
 export async function readSelfHosting(step: Step, { nodes }: Pick<ClusterFacts, 'nodes'>): Promise<SelfHosting> {

@@ -1,22 +1,22 @@
-import { cannotLoseANode } from '../../core/cluster/quorum.js'
-import { attention, type Finding, refusalsFor } from '../../core/findings/finding.js'
+import { cannotLoseANode } from '../../core/cluster/quorum.ts'
+import { attention, type Finding, refusalsFor } from '../../core/findings/finding.ts'
 import {
   checkSettings,
   dedicatedGroups,
   type SettingsFacts,
   type SettingsVerdict,
   settingsToAsk,
-} from '../../core/goals/check-settings.js'
-import { modelChange } from '../../core/groups/group-model.js'
-import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.js'
-import { isOutOfDate, type Member } from '../../core/model/member.js'
-import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.js'
-import { asksAnything, type EffectivePool } from '../../core/pools/settings.js'
-import { rulesOf } from '../../core/strategies/rules.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { MachineChange, MachineWants } from '../../ports/machines.js'
-import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
+} from '../../core/goals/check-settings.ts'
+import { modelChange } from '../../core/groups/group-model.ts'
+import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.ts'
+import { isOutOfDate, type Member } from '../../core/model/member.ts'
+import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.ts'
+import { asksAnything, type EffectivePool } from '../../core/pools/settings.ts'
+import { rulesOf } from '../../core/strategies/rules.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { MachineChange, MachineWants } from '../../ports/machines.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ClusterFacts } from './facts.ts'
 
 const REQUESTS_AT_ONCE = 10
 

@@ -1,12 +1,12 @@
-import { staysCordoned, whyKeepsPods } from '../../core/choice/foreign-cordon.js'
-import type { GoalFacts } from '../../core/goals/goal.js'
-import { assessJob } from '../../core/goals/job.js'
-import { nameOf, type PooledMachine } from '../../core/model/member.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { JobSpec, RolloutSpec } from '../../core/model/spec.js'
-import type { PooledNodes } from '../../core/pools/settings.js'
-import type { Step } from '../run/define-step.js'
-import { volumeReader } from './read-volumes.js'
+import { staysCordoned, whyKeepsPods } from '../../core/choice/foreign-cordon.ts'
+import type { GoalFacts } from '../../core/goals/goal.ts'
+import { assessJob } from '../../core/goals/job.ts'
+import { nameOf, type PooledMachine } from '../../core/model/member.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { JobSpec, RolloutSpec } from '../../core/model/spec.ts'
+import type { PooledNodes } from '../../core/pools/settings.ts'
+import type { Step } from '../run/define-step.ts'
+import { volumeReader } from './read-volumes.ts'
 
 /** Like `assessJob`, but skips each node whose tied pods could not return, because another client has cordoned it. */
 export async function assessWithCordons(

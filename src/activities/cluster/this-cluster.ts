@@ -1,11 +1,11 @@
-import { failure } from '../../api/failures.js'
-import { ownNameInsteadOf } from '../../core/cluster/cluster-name.js'
-import { type Finding, isRefusal, refusal, sayFinding } from '../../core/findings/finding.js'
-import { safestFirst } from '../../core/findings/remedy.js'
-import { saidOnce } from '../../core/findings/said-once.js'
-import { hasNoMachines } from '../../core/model/node-drain.js'
-import { etcdAccessOf, type Target } from '../../core/model/spec.js'
-import type { ClusterFacts } from './facts.js'
+import { failure } from '../../api/failures.ts'
+import { ownNameInsteadOf } from '../../core/cluster/cluster-name.ts'
+import { type Finding, isRefusal, refusal, sayFinding } from '../../core/findings/finding.ts'
+import { safestFirst } from '../../core/findings/remedy.ts'
+import { saidOnce } from '../../core/findings/said-once.ts'
+import { hasNoMachines } from '../../core/model/node-drain.ts'
+import { etcdAccessOf, type Target } from '../../core/model/spec.ts'
+import type { ClusterFacts } from './facts.ts'
 
 /** Maximum number of problems in the message of a failure. The details of the failure contain all problems. */
 const MOST_PROBLEMS = 20

@@ -1,11 +1,11 @@
-import { markFailed } from '../../core/marks/outcome.js'
-import type { Machine } from '../../core/model/machine.js'
-import { sayStep } from '../../core/model/progress.js'
-import { changeNode, writerOf } from '../node/change-node.js'
-import { joinedNode } from '../node/my-node.js'
-import { defineStep } from '../run/define-step.js'
-import { warning } from '../run/node-events.js'
-import { pause } from '../run/wait.js'
+import { markFailed } from '../../core/marks/outcome.ts'
+import type { Machine } from '../../core/model/machine.ts'
+import { sayStep } from '../../core/model/progress.ts'
+import { changeNode, writerOf } from '../node/change-node.ts'
+import { joinedNode } from '../node/my-node.ts'
+import { defineStep } from '../run/define-step.ts'
+import { warning } from '../run/node-events.ts'
+import { pause } from '../run/wait.ts'
 
 /** A cloud can ration the reads of a machine. The cordon of a failed node must not wait for that. */
 const WAIT_FOR_MACHINE_MS = 2_000

@@ -1,8 +1,8 @@
-import { isDeletedByNoderoll } from '../../core/cluster/leaving-nodes.js'
-import { quarantine } from '../../core/marks/quarantine.js'
-import { changeNode, writerOf } from '../node/change-node.js'
-import { defineStep } from '../run/define-step.js'
-import { warning } from '../run/node-events.js'
+import { isDeletedByNoderoll } from '../../core/cluster/leaving-nodes.ts'
+import { quarantine } from '../../core/marks/quarantine.ts'
+import { changeNode, writerOf } from '../node/change-node.ts'
+import { defineStep } from '../run/define-step.ts'
+import { warning } from '../run/node-events.ts'
 
 /** Puts a node in quarantine, unless `limit` other nodes are already in quarantine. */
 export const quarantineNode = defineStep<'quarantineNode', 'needsLease'>(

@@ -1,11 +1,11 @@
-import { owedByHost } from '../../core/change/owed-offers.js'
-import { type BatchNode, takesDown } from '../../core/model/batch.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { HostOffer } from '../../core/model/offer.js'
-import { offerOfHost } from '../../core/offer/host-offer.js'
-import { capabilityOf } from '../../ports/machines.js'
-import type { Step } from '../run/define-step.js'
-import { readOwnChanges } from '../workloads/read-outages.js'
+import { owedByHost } from '../../core/change/owed-offers.ts'
+import { type BatchNode, takesDown } from '../../core/model/batch.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { HostOffer } from '../../core/model/offer.ts'
+import { offerOfHost } from '../../core/offer/host-offer.ts'
+import { capabilityOf } from '../../ports/machines.ts'
+import type { Step } from '../run/define-step.ts'
+import { readOwnChanges } from '../workloads/read-outages.ts'
 
 /** Returns what a host must keep through a task or a reboot. An update of services has its own health checks. */
 export async function readHostOffer(

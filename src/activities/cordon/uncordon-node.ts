@@ -1,9 +1,9 @@
-import { failure } from '../../api/failures.js'
-import type { Uncordoned, UncordonJob } from '../../api/verify-activities.js'
-import { returnToService } from '../../core/marks/outcome.js'
-import { changeNode, unlessRefused } from '../node/change-node.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { normal } from '../run/node-events.js'
+import { failure } from '../../api/failures.ts'
+import type { Uncordoned, UncordonJob } from '../../api/verify-activities.ts'
+import { returnToService } from '../../core/marks/outcome.ts'
+import { changeNode, unlessRefused } from '../node/change-node.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { normal } from '../run/node-events.ts'
 
 /** Returns a verified node to service. A node that was cordoned before the rollout stays cordoned (K3). */
 export const uncordonNode = defineStep<'uncordonNode'>(

@@ -1,10 +1,10 @@
-import type { NodeJob } from '../../api/activities.js'
-import { type Undo, undo, undoMachine } from '../../core/marks/undo.js'
-import { batchNodeName } from '../../core/model/batch.js'
-import { DONOR_WHY } from '../../core/steering/donor.js'
-import { allEnded, changeNode } from '../node/change-node.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { normal, warning } from '../run/node-events.js'
+import type { NodeJob } from '../../api/activities.ts'
+import { type Undo, undo, undoMachine } from '../../core/marks/undo.ts'
+import { batchNodeName } from '../../core/model/batch.ts'
+import { DONOR_WHY } from '../../core/steering/donor.ts'
+import { allEnded, changeNode } from '../node/change-node.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { normal, warning } from '../run/node-events.ts'
 
 /** Restores the nodes of a batch, except those whose machines noderoll has begun to change (K1). */
 export const undoNodes = defineStep<'undoNodes'>(

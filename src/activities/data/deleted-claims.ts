@@ -1,11 +1,11 @@
-import type { DeletedClaim } from '../../core/drain/volumes.js'
-import { type Finding, isRefusal, sayFinding, warning } from '../../core/findings/finding.js'
-import { claimVerdict, lostClaims, usesClaims } from '../../core/forecast/deleted-claims.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { AcceptedLoss } from '../../core/model/spec.js'
-import { belongsToNode } from '../../core/workloads/room.js'
-import { PortError, unlessForbidden } from '../../ports/errors.js'
-import type { Reading } from '../run/reading.js'
+import type { DeletedClaim } from '../../core/drain/volumes.ts'
+import { type Finding, isRefusal, sayFinding, warning } from '../../core/findings/finding.ts'
+import { claimVerdict, lostClaims, usesClaims } from '../../core/forecast/deleted-claims.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { AcceptedLoss } from '../../core/model/spec.ts'
+import { belongsToNode } from '../../core/workloads/room.ts'
+import { PortError, unlessForbidden } from '../../ports/errors.ts'
+import type { Reading } from '../run/reading.ts'
 
 export const CLAIMS_UNCHECKED: Finding = warning(
   'claimsUnchecked',

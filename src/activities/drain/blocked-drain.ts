@@ -1,12 +1,12 @@
-import { failure } from '../../api/failures.js'
-import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.js'
-import { forSingletons } from '../../core/drain/singletons.js'
-import { safestFirst, sayRemedies } from '../../core/findings/remedy.js'
-import { hasNoMachines } from '../../core/model/node-drain.js'
-import { podName } from '../../core/model/pods.js'
-import type { Step } from '../run/define-step.js'
-import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
-import type { Successors } from './successors.js'
+import { failure } from '../../api/failures.ts'
+import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.ts'
+import { forSingletons } from '../../core/drain/singletons.ts'
+import { safestFirst, sayRemedies } from '../../core/findings/remedy.ts'
+import { hasNoMachines } from '../../core/model/node-drain.ts'
+import { podName } from '../../core/model/pods.ts'
+import type { Step } from '../run/define-step.ts'
+import { budgetsWaitFor } from '../workloads/budget-waits-for.ts'
+import type { Successors } from './successors.ts'
 
 /** What a drain knew at its time limit. */
 interface BlockedDrain extends StoppedDrain {

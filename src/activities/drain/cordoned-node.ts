@@ -1,12 +1,12 @@
-import { isLeftByUndo, type PodsLeft } from '../../core/drain/filters.js'
-import { stayingChange } from '../../core/marks/last-evictions.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { Watching } from '../../ports/watching.js'
-import { changeNode, nodeDeleted, unlessRefused } from '../node/change-node.js'
-import type { Step } from '../run/define-step.js'
-import type { DrainOwner } from './drain-owner.js'
-import { type ReturningPods, returningPods } from './returning-pods.js'
+import { isLeftByUndo, type PodsLeft } from '../../core/drain/filters.ts'
+import { stayingChange } from '../../core/marks/last-evictions.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { Watching } from '../../ports/watching.ts'
+import { changeNode, nodeDeleted, unlessRefused } from '../node/change-node.ts'
+import type { Step } from '../run/define-step.ts'
+import type { DrainOwner } from './drain-owner.ts'
+import { type ReturningPods, returningPods } from './returning-pods.ts'
 
 /** Interval at which a drain checks that its rollout holds the Lease and that the node still belongs to the batch. */
 const CONFIRM_MS = 5_000

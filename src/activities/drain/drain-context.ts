@@ -1,7 +1,7 @@
-import type { RolloutActivities } from '../../api/activities.js'
-import type { Step } from '../run/define-step.js'
-import type { CordonedNode } from './cordoned-node.js'
-import type { DrainOwner } from './drain-owner.js'
+import type { RolloutActivities } from '../../api/activities.ts'
+import type { Step } from '../run/define-step.ts'
+import type { CordonedNode } from './cordoned-node.ts'
+import type { DrainOwner } from './drain-owner.ts'
 
 export type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
 

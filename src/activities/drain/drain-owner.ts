@@ -1,7 +1,7 @@
-import type { Returning } from '../../core/drain/returning.js'
-import type { Transition } from '../../core/marks/transition.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/model/pods.js'
+import type { Returning } from '../../core/drain/returning.ts'
+import type { Transition } from '../../core/marks/transition.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
 
 /** The batch of a rollout, or the notice, for which a node is drained. */
 export interface DrainOwner {

@@ -1,13 +1,13 @@
-import { claimForce, podToForce } from '../../core/drain/force.js'
-import type { PodStanding } from '../../core/drain/standing.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import type { Forced } from '../../core/model/record.js'
-import type { DrainPolicy } from '../../core/model/spec.js'
-import { PortError } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
-import type { Writers } from './writers.js'
+import { claimForce, podToForce } from '../../core/drain/force.ts'
+import type { PodStanding } from '../../core/drain/standing.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import type { Forced } from '../../core/model/record.ts'
+import type { DrainPolicy } from '../../core/model/spec.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
+import type { Writers } from './writers.ts'
 
 /** Minimum time between two attempts to delete a pod despite its disruption budget. */
 const TRY_AGAIN_MS = 30_000

@@ -1,12 +1,12 @@
-import { isDetached } from '../../core/drain/detached.js'
-import { servedWorkload } from '../../core/drain/left-down.js'
-import { drainMarkOf } from '../../core/model/drain-mark.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import { hasLasted, isServing, isUnschedulable, showsFault, type Timing } from '../../core/workloads/pod-health.js'
-import type { PodLookup } from '../../core/workloads/pod-lookup.js'
-import { isDaemonSet, workloadOf } from '../../core/workloads/workload.js'
+import { isDetached } from '../../core/drain/detached.ts'
+import { servedWorkload } from '../../core/drain/left-down.ts'
+import { drainMarkOf } from '../../core/model/drain-mark.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import { hasLasted, isServing, isUnschedulable, showsFault, type Timing } from '../../core/workloads/pod-health.ts'
+import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
+import { isDaemonSet, workloadOf } from '../../core/workloads/workload.ts'
 
 /** The drains of the other nodes need this long to move their first pods. */
 const FIRST_PODS_MS = 5_000

@@ -1,8 +1,8 @@
-import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import { portErrorKind } from '../../ports/errors.js'
-import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
-import { removeStoppedPods } from './stopped-pods.js'
+import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.ts'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import { defineStep, type LeaseStep, type Step } from '../run/define-step.ts'
+import { removeStoppedPods } from './stopped-pods.ts'
 
 /** Undoes `drain.startFirst` on a node whose drain did not end, and removes the pods that it has stopped. */
 export const reattachPods = defineStep<'reattachPods', 'needsLease'>(

@@ -4,13 +4,13 @@ import {
   othersAmong,
   type Route,
   servesFor,
-} from '../../core/drain/routes.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import { namespacesOf } from '../../core/model/pods.js'
-import { portErrorKind } from '../../ports/errors.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+} from '../../core/drain/routes.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import { namespacesOf } from '../../core/model/pods.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import { READS_AT_ONCE } from '../workloads/workload-reader.ts'
 
 const READ_AGAIN_MS = 2_000
 /** An ingress can have a pod on each node, and one other Ready pod is enough. */

@@ -1,9 +1,9 @@
-import type { NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import type { Timing } from '../../core/workloads/pod-health.js'
-import type { PodLookup } from '../../core/workloads/pod-lookup.js'
-import { byWorkload } from '../../core/workloads/workload.js'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import type { Timing } from '../../core/workloads/pod-health.ts'
+import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
+import { byWorkload } from '../../core/workloads/workload.ts'
 
 /** The nodes of a drain share the limit of each workload. So the last one can wait long, although nothing is stuck. */
 export class SharedTurns {

@@ -1,9 +1,9 @@
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import { PortError } from '../../ports/errors.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import { pause } from '../run/wait.js'
-import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import { PortError } from '../../ports/errors.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import { pause } from '../run/wait.ts'
+import { READS_AT_ONCE } from '../workloads/workload-reader.ts'
 
 /** Longer than the default grace period. A cancel must not wait for a pod that may take an hour. */
 const PATIENCE_MS = 45_000

@@ -1,8 +1,8 @@
-import { attachmentsLeft, sayAttachment } from '../../core/drain/volumes.js'
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import type { Cluster } from '../../ports/cluster.js'
-import type { Deadline } from '../../ports/deadline.js'
-import { PortError, portErrorKind } from '../../ports/errors.js'
+import { attachmentsLeft, sayAttachment } from '../../core/drain/volumes.ts'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import type { Cluster } from '../../ports/cluster.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import { PortError, portErrorKind } from '../../ports/errors.ts'
 
 /** Finds the attached volumes that a drain must wait for. Ignores volumes of pods that stay on the node. */
 export function volumesLeft(cluster: Cluster, nodeName: string, onChange: () => void) {

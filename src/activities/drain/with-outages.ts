@@ -1,8 +1,8 @@
 import { ApplicationFailure } from '@temporalio/common'
-import { failedOf, failure } from '../../api/failures.js'
-import { sayLeftDown } from '../../core/drain/left-down.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import type { DrainContext } from './drain-context.js'
+import { failedOf, failure } from '../../api/failures.ts'
+import { sayLeftDown } from '../../core/drain/left-down.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import type { DrainContext } from './drain-context.ts'
 
 /** Adds the workloads that are down to the failure of a drain. This attempt has seen those in `ran` on its node. */
 export async function withOutages(

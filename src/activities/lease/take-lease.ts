@@ -1,5 +1,5 @@
 import type { ApplicationFailure } from '@temporalio/common'
-import { failure } from '../../api/failures.js'
+import { failure } from '../../api/failures.ts'
 import {
   isSilentSince,
   nextSign,
@@ -7,18 +7,18 @@ import {
   sayOwner,
   TAKE_OVER_SILENT,
   withTakeover,
-} from '../../core/cluster/lock.js'
-import { type Finding, refusal, sayFinding } from '../../core/findings/finding.js'
-import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/model/holder.js'
-import { isLeftBehind } from '../../core/model/record.js'
-import { capacityOf } from '../../core/safety/health.js'
-import { endRecord } from '../../core/safety/release.js'
-import { inShell } from '../../core/text/shell-word.js'
-import { portErrorKind } from '../../ports/errors.js'
-import type { LeaseRecord, Versioned } from '../../ports/records.js'
-import { readFacts } from '../cluster/facts.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
+} from '../../core/cluster/lock.ts'
+import { type Finding, refusal, sayFinding } from '../../core/findings/finding.ts'
+import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/model/holder.ts'
+import { isLeftBehind } from '../../core/model/record.ts'
+import { capacityOf } from '../../core/safety/health.ts'
+import { endRecord } from '../../core/safety/release.ts'
+import { inShell } from '../../core/text/shell-word.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import type { LeaseRecord, Versioned } from '../../ports/records.ts'
+import { readFacts } from '../cluster/facts.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
 
 /**
  * Takes the Lease, which prevents two rollouts of a cluster at the same time, even from different Temporal servers. The

@@ -1,10 +1,10 @@
 import { Context } from '@temporalio/activity'
 import { defaultPayloadConverter, fromPayloadsAtIndex } from '@temporalio/common'
-import type { ChangeJob } from '../../api/activities.js'
-import { TAKEOVER_SECONDS, type WorkLimit } from '../../api/timing.js'
-import { type Attempt, attempting } from '../run/attempt.js'
-import { eventsOf, type RunEvents, terminatedByReset } from '../run/reset-runs.js'
-import { pause } from '../run/wait.js'
+import type { ChangeJob } from '../../api/activities.ts'
+import { TAKEOVER_SECONDS, type WorkLimit } from '../../api/timing.ts'
+import { type Attempt, attempting } from '../run/attempt.ts'
+import { eventsOf, type RunEvents, terminatedByReset } from '../run/reset-runs.ts'
+import { pause } from '../run/wait.ts'
 
 /** While the only control node is off, nobody can read its marks. Only the history of the terminated run names it. */
 export function findLeftApiServer(_: object, limit: WorkLimit): Promise<ChangeJob | null> {

@@ -1,7 +1,7 @@
-import type { HostCopy } from '../../ports/services.js'
-import { type Attempt, inTime } from '../run/attempt.js'
-import { defineStep } from '../run/define-step.js'
-import { timeLimit, waitFor } from '../run/wait.js'
+import type { HostCopy } from '../../ports/services.ts'
+import { type Attempt, inTime } from '../run/attempt.ts'
+import { defineStep } from '../run/define-step.ts'
+import { timeLimit, waitFor } from '../run/wait.ts'
 
 /** A copy that is running at the time limit gets this much more time. */
 const LAST_COPY_SECONDS = 120

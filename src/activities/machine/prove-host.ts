@@ -1,8 +1,8 @@
-import { failure } from '../../api/failures.js'
-import { identityAmong, sayIdentity } from '../../core/hosts/identity.js'
-import { type Machine, sayPower } from '../../core/model/machine.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { Step } from '../run/define-step.js'
+import { failure } from '../../api/failures.ts'
+import { identityAmong, sayIdentity } from '../../core/hosts/identity.ts'
+import { type Machine, sayPower } from '../../core/model/machine.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Throws if a host is not this Node. Returns the reasons to wait if noderoll cannot prove that it is. */
 export async function proveHost(

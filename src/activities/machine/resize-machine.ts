@@ -1,13 +1,13 @@
-import type { NodeJob } from '../../api/activities.js'
-import { failure } from '../../api/failures.js'
-import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/model/batch.js'
-import { hasOffering, reportedBehind } from '../../core/model/machine.js'
-import { isInGroups, recordedGroups } from '../../core/pools/affinity-groups.js'
-import { capabilityOf, type MachineWants } from '../../ports/machines.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { type NodeEvent, normal } from '../run/node-events.js'
-import { waitFor } from '../run/wait.js'
-import { ensureMachine, type MachineAct } from './machine-act.js'
+import type { NodeJob } from '../../api/activities.ts'
+import { failure } from '../../api/failures.ts'
+import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/model/batch.ts'
+import { hasOffering, reportedBehind } from '../../core/model/machine.ts'
+import { isInGroups, recordedGroups } from '../../core/pools/affinity-groups.ts'
+import { capabilityOf, type MachineWants } from '../../ports/machines.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { type NodeEvent, normal } from '../run/node-events.ts'
+import { waitFor } from '../run/wait.ts'
+import { ensureMachine, type MachineAct } from './machine-act.ts'
 
 /** Gives a stopped machine its new settings. */
 export const resizeMachine = defineStep<'resizeMachine'>(

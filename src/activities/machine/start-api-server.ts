@@ -1,6 +1,6 @@
-import { failure } from '../../api/failures.js'
-import { defineStep } from '../run/define-step.js'
-import { ensureStarted } from './start-machine.js'
+import { failure } from '../../api/failures.ts'
+import { defineStep } from '../run/define-step.ts'
+import { ensureStarted } from './start-machine.ts'
 
 /** Starts the only control node after a reset. It counts only if Kubernetes answers: a guest may still be shutting down. */
 export const startApiServer = defineStep<'startApiServer'>(

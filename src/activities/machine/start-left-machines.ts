@@ -1,13 +1,13 @@
-import { TAKEOVER_SECONDS } from '../../api/timing.js'
-import { unsettled } from '../../core/cluster/quorum.js'
-import { isSameRollout } from '../../core/model/holder.js'
-import { sayPower } from '../../core/model/machine.js'
-import { type Member, nameOf } from '../../core/model/member.js'
-import { readFacts } from '../cluster/facts.js'
-import { holderState } from '../lease/take-lease.js'
-import { allEnded } from '../node/change-node.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { waitFor } from '../run/wait.js'
+import { TAKEOVER_SECONDS } from '../../api/timing.ts'
+import { unsettled } from '../../core/cluster/quorum.ts'
+import { isSameRollout } from '../../core/model/holder.ts'
+import { sayPower } from '../../core/model/machine.ts'
+import { type Member, nameOf } from '../../core/model/member.ts'
+import { readFacts } from '../cluster/facts.ts'
+import { holderState } from '../lease/take-lease.ts'
+import { allEnded } from '../node/change-node.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { waitFor } from '../run/wait.ts'
 
 /**
  * Starts the machines that another run has stopped, and changes nothing else. It needs no Lease, because the reset of an

@@ -1,10 +1,10 @@
-import type { NodeJob, Started } from '../../api/activities.js'
-import { batchNodeName } from '../../core/model/batch.js'
-import { PortError } from '../../ports/errors.js'
-import { capabilityOf } from '../../ports/machines.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { type NodeEvent, normal, warning } from '../run/node-events.js'
-import { ensureMachine, type MachineAct } from './machine-act.js'
+import type { NodeJob, Started } from '../../api/activities.ts'
+import { batchNodeName } from '../../core/model/batch.ts'
+import { PortError } from '../../ports/errors.ts'
+import { capabilityOf } from '../../ports/machines.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { type NodeEvent, normal, warning } from '../run/node-events.ts'
+import { ensureMachine, type MachineAct } from './machine-act.ts'
 
 const START = 'start'
 

@@ -1,11 +1,11 @@
-import { batchNodeName } from '../../core/model/batch.js'
-import { capabilityOf } from '../../ports/machines.js'
-import { mustLoseNoData } from '../data/data-loss.js'
-import { defineStep } from '../run/define-step.js'
-import { normal, warning } from '../run/node-events.js'
+import { batchNodeName } from '../../core/model/batch.ts'
+import { capabilityOf } from '../../ports/machines.ts'
+import { mustLoseNoData } from '../data/data-loss.ts'
+import { defineStep } from '../run/define-step.ts'
+import { normal, warning } from '../run/node-events.ts'
 
-import { isDone } from './last-checks.js'
-import { TakeDown } from './take-down.js'
+import { isDone } from './last-checks.ts'
+import { TakeDown } from './take-down.ts'
 
 /**
  * Stops the machine (CKS-15, CKS-17). Checks before each stop request that the stop is safe. Before the first request,

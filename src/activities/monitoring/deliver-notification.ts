@@ -1,10 +1,10 @@
 import { cancellationSignal } from '@temporalio/activity'
-import { failure, notYet } from '../../api/failures.js'
-import type { NotificationActivities } from '../../api/monitoring.js'
-import { progressTab } from '../../core/monitoring/progress-tab.js'
-import { withDeadline } from '../../ports/deadline.js'
-import type { Endpoints } from '../../ports/endpoints.js'
-import { isTemporary, PortError } from '../../ports/errors.js'
+import { failure, notYet } from '../../api/failures.ts'
+import type { NotificationActivities } from '../../api/monitoring.ts'
+import { progressTab } from '../../core/monitoring/progress-tab.ts'
+import { withDeadline } from '../../ports/deadline.ts'
+import type { Endpoints } from '../../ports/endpoints.ts'
+import { isTemporary, PortError } from '../../ports/errors.ts'
 
 const DEADLINE_MS = 30_000
 

@@ -1,9 +1,9 @@
-import type { ReleaseInput } from '../../api/activities.js'
-import { isComplete, type NodeAccount } from '../../core/account/account.js'
-import { sayMissed } from '../../core/account/say-missed.js'
-import { ALL_PACKAGES } from '../../core/model/task.js'
-import { PortError } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import type { ReleaseInput } from '../../api/activities.ts'
+import { isComplete, type NodeAccount } from '../../core/account/account.ts'
+import { sayMissed } from '../../core/account/say-missed.ts'
+import { ALL_PACKAGES } from '../../core/model/task.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Stores the time of a complete patch. A failure returns only a warning, because the nodes are done. */
 export async function noteLastPatch(

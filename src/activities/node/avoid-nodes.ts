@@ -1,13 +1,13 @@
-import { isOwn } from '../../core/change/events.js'
-import { avoidedAmong } from '../../core/marks/avoid.js'
-import type { Change } from '../../core/model/change.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { drainAmong, isMaintenance } from '../../core/model/node-drain.js'
-import { nodesToAvoid } from '../../core/rescue/noted-pods.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import { pause } from '../run/wait.js'
-import { changeNode } from './change-node.js'
+import { isOwn } from '../../core/change/events.ts'
+import { avoidedAmong } from '../../core/marks/avoid.ts'
+import type { Change } from '../../core/model/change.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { drainAmong, isMaintenance } from '../../core/model/node-drain.ts'
+import { nodesToAvoid } from '../../core/rescue/noted-pods.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import { pause } from '../run/wait.ts'
+import { changeNode } from './change-node.ts'
 
 const WRITES_AT_ONCE = 10
 /** The scheduler learns of a taint through its own watch. */

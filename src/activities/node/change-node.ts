@@ -1,8 +1,8 @@
-import { failure } from '../../api/failures.js'
-import type { Refused, Writer } from '../../core/marks/transition.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import { portErrorKind } from '../../ports/errors.js'
-import { mayStillWrite, type Step } from '../run/define-step.js'
+import { failure } from '../../api/failures.ts'
+import type { Refused, Writer } from '../../core/marks/transition.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import { mayStillWrite, type Step } from '../run/define-step.ts'
 
 /** Maximum number of retries if other clients keep changing the node. */
 const MOST_CONFLICTS = 8

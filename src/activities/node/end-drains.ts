@@ -1,9 +1,9 @@
-import { type DrainEnd, endChange } from '../../core/marks/drain.js'
-import { drainMarkOf } from '../../core/model/drain-mark.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import { changeNode } from './change-node.js'
+import { type DrainEnd, endChange } from '../../core/marks/drain.ts'
+import { drainMarkOf } from '../../core/model/drain-mark.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import { changeNode } from './change-node.ts'
 
 const WRITES_AT_ONCE = 10
 

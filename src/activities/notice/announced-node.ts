@@ -1,8 +1,8 @@
-import type { NoticeJob } from '../../api/notices.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import { changeNode } from '../node/change-node.js'
-import type { Step } from '../run/define-step.js'
-import type { NodeEvent } from '../run/node-events.js'
+import type { NoticeJob } from '../../api/notices.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import { changeNode } from '../node/change-node.ts'
+import type { Step } from '../run/define-step.ts'
+import type { NodeEvent } from '../run/node-events.ts'
 
 /** Returns null if the Node of the notice is deleted, even if a new Node has its name. */
 export async function announcedNode({ connections, attempt }: Step, job: NoticeJob): Promise<NodeRecord | null> {

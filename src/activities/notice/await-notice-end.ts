@@ -1,8 +1,8 @@
-import { LONGEST_EVENT_SECONDS, type NoticeEnd } from '../../api/notices.js'
-import { isEvicted, whyNotOver } from '../../core/notices/notice-state.js'
-import { defineStep } from '../run/define-step.js'
-import { timeLimit, waitFor } from '../run/wait.js'
-import { announcedNode } from './announced-node.js'
+import { LONGEST_EVENT_SECONDS, type NoticeEnd } from '../../api/notices.ts'
+import { isEvicted, whyNotOver } from '../../core/notices/notice-state.ts'
+import { defineStep } from '../run/define-step.ts'
+import { timeLimit, waitFor } from '../run/wait.ts'
+import { announcedNode } from './announced-node.ts'
 
 /** The agent's report ends an event, or a Spot eviction. The boot id proves nothing: a `Reboot` can be only a pause. */
 export const awaitNoticeEnd = defineStep<'awaitNoticeEnd'>(

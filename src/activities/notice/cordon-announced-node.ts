@@ -1,9 +1,9 @@
-import { isTooLateToDrain } from '../../core/notices/notice-drain.js'
-import { cordonForNotice, markedNotice } from '../../core/notices/notice-mark.js'
-import { currentNotice, isEvicted } from '../../core/notices/notice-state.js'
-import { defineStep } from '../run/define-step.js'
-import { warning } from '../run/node-events.js'
-import { changeAnnouncedNode, tellOfNotice } from './announced-node.js'
+import { isTooLateToDrain } from '../../core/notices/notice-drain.ts'
+import { cordonForNotice, markedNotice } from '../../core/notices/notice-mark.ts'
+import { currentNotice, isEvicted } from '../../core/notices/notice-state.ts'
+import { defineStep } from '../run/define-step.ts'
+import { warning } from '../run/node-events.ts'
+import { changeAnnouncedNode, tellOfNotice } from './announced-node.ts'
 
 /** Needs no Lease, because the platform does not wait for a paused rollout. */
 export const cordonAnnouncedNode = defineStep<'cordonAnnouncedNode'>(

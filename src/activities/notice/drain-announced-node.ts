@@ -1,26 +1,26 @@
 import { Context } from '@temporalio/activity'
-import { failedOf, failure } from '../../api/failures.js'
-import type { Pace } from '../../core/drain/pace.js'
-import { type Returning, withLastEvictions } from '../../core/drain/returning.js'
-import { exclusionForNotice } from '../../core/marks/exclusion.js'
-import { NOTHING } from '../../core/marks/transition.js'
-import type { NodeRecord } from '../../core/model/node.js'
+import { failedOf, failure } from '../../api/failures.ts'
+import type { Pace } from '../../core/drain/pace.ts'
+import { type Returning, withLastEvictions } from '../../core/drain/returning.ts'
+import { exclusionForNotice } from '../../core/marks/exclusion.ts'
+import { NOTHING } from '../../core/marks/transition.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
 import {
   graceWithin,
   hasTimeToWait,
   isImminent,
   isTooLateToDrain,
   policyForNotice,
-} from '../../core/notices/notice-drain.js'
-import { cordonForNotice } from '../../core/notices/notice-mark.js'
-import { currentNotice } from '../../core/notices/notice-state.js'
-import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
-import { drain } from '../drain/drain.js'
-import type { DrainOwner } from '../drain/drain-owner.js'
-import { removeStoppedPods } from '../drain/stopped-pods.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { normal } from '../run/node-events.js'
-import { announcedNode, changeAnnouncedNode, tellOfNotice } from './announced-node.js'
+} from '../../core/notices/notice-drain.ts'
+import { cordonForNotice } from '../../core/notices/notice-mark.ts'
+import { currentNotice } from '../../core/notices/notice-state.ts'
+import { DEFAULT_POLICY } from '../../core/workloads/workload.ts'
+import { drain } from '../drain/drain.ts'
+import type { DrainOwner } from '../drain/drain-owner.ts'
+import { removeStoppedPods } from '../drain/stopped-pods.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { normal } from '../run/node-events.ts'
+import { announcedNode, changeAnnouncedNode, tellOfNotice } from './announced-node.ts'
 
 class Withdrawn extends Error {}
 

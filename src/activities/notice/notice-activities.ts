@@ -1,13 +1,13 @@
-import type { NoticeActivities } from '../../api/notices.js'
-import type { World } from '../../ports/connections.js'
-import type { WithLimit } from '../run/define-step.js'
-import { approveNotice } from './approve-notice.js'
-import { awaitNoticeEnd } from './await-notice-end.js'
-import { cordonAnnouncedNode } from './cordon-announced-node.js'
-import { drainAnnouncedNode } from './drain-announced-node.js'
-import { reportNotice } from './report-notice.js'
-import { uncordonAnnouncedNode } from './uncordon-announced-node.js'
-import { verifyAnnouncedNode } from './verify-announced-node.js'
+import type { NoticeActivities } from '../../api/notices.ts'
+import type { World } from '../../ports/connections.ts'
+import type { WithLimit } from '../run/define-step.ts'
+import { approveNotice } from './approve-notice.ts'
+import { awaitNoticeEnd } from './await-notice-end.ts'
+import { cordonAnnouncedNode } from './cordon-announced-node.ts'
+import { drainAnnouncedNode } from './drain-announced-node.ts'
+import { reportNotice } from './report-notice.ts'
+import { uncordonAnnouncedNode } from './uncordon-announced-node.ts'
+import { verifyAnnouncedNode } from './verify-announced-node.ts'
 
 /** These steps need no activity slot: the drains of a rollout must not use up the time of a notice. */
 export function noticeActivities(world: World): WithLimit<NoticeActivities> {

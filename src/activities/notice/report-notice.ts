@@ -1,6 +1,6 @@
-import { defineStep } from '../run/define-step.js'
-import { normal } from '../run/node-events.js'
-import { tellOfNotice } from './announced-node.js'
+import { defineStep } from '../run/define-step.ts'
+import { normal } from '../run/node-events.ts'
+import { tellOfNotice } from './announced-node.ts'
 
 export const reportNotice = defineStep<'reportNotice'>(
   { does: 'report a notice in', refusedAs: 'NotAllowed' },

@@ -1,9 +1,9 @@
-import { endNoticeChange, markedNotice } from '../../core/notices/notice-mark.js'
-import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.js'
-import { whyNotOver } from '../../core/notices/notice-state.js'
-import { defineStep } from '../run/define-step.js'
-import { normal } from '../run/node-events.js'
-import { changeAnnouncedNode, tellOfNotice } from './announced-node.js'
+import { endNoticeChange, markedNotice } from '../../core/notices/notice-mark.ts'
+import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.ts'
+import { whyNotOver } from '../../core/notices/notice-state.ts'
+import { defineStep } from '../run/define-step.ts'
+import { normal } from '../run/node-events.ts'
+import { changeAnnouncedNode, tellOfNotice } from './announced-node.ts'
 
 /** Removes the notice from a verified node. Uncordons the node only if the cordon belongs to this notice alone. */
 export const uncordonAnnouncedNode = defineStep<'uncordonAnnouncedNode'>(

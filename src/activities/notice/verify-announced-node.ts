@@ -1,13 +1,13 @@
-import type { NoticeJob } from '../../api/notices.js'
-import { labelsEtcdMembers } from '../../core/cluster/quorum.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { isOfControlPlane } from '../../core/notices/notice-quorum.js'
-import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.js'
-import { whyControlPlaneNotBack } from '../../core/safety/verify.js'
-import { readEtcdMembers } from '../cluster/etcd-members.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import { timeLimit, waitFor } from '../run/wait.js'
-import { announcedNode } from './announced-node.js'
+import type { NoticeJob } from '../../api/notices.ts'
+import { labelsEtcdMembers } from '../../core/cluster/quorum.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { isOfControlPlane } from '../../core/notices/notice-quorum.ts'
+import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.ts'
+import { whyControlPlaneNotBack } from '../../core/safety/verify.ts'
+import { readEtcdMembers } from '../cluster/etcd-members.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import { timeLimit, waitFor } from '../run/wait.ts'
+import { announcedNode } from './announced-node.ts'
 
 /** Makes the checks of a rollout, except those of the machine and of the boot id. */
 export const verifyAnnouncedNode = defineStep<'verifyAnnouncedNode'>(

@@ -4,13 +4,13 @@ import {
   neededPermissions,
   type RecordKind,
   toCreate,
-} from '../../core/access/permissions.js'
-import { outOfDate } from '../../core/choice/work.js'
-import { daemonSetOf } from '../../core/drain/filters.js'
-import { type Finding, isRefusal, refusal, warning } from '../../core/findings/finding.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { Step } from '../run/define-step.js'
-import type { PreviewInput } from './check-input.js'
+} from '../../core/access/permissions.ts'
+import { outOfDate } from '../../core/choice/work.ts'
+import { daemonSetOf } from '../../core/drain/filters.ts'
+import { type Finding, isRefusal, refusal, warning } from '../../core/findings/finding.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { Step } from '../run/define-step.ts'
+import type { PreviewInput } from './check-input.ts'
 
 const UNCHECKED = warning(
   'permissionsUnchecked',

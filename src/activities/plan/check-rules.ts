@@ -1,11 +1,11 @@
-import type { EndpointUse } from '../../core/access/endpoints.js'
-import { type Finding, refusal, refusalsFor, warning } from '../../core/findings/finding.js'
-import { hasWayBack } from '../../core/model/change.js'
-import { isMetricGate } from '../../core/model/gate.js'
-import type { SteeringPolicy } from '../../core/model/steering-policy.js'
-import { gateFinding } from '../../core/steering/plan-notes.js'
-import { readGates } from '../steering/read-gates.js'
-import type { SteeringInput } from './check-input.js'
+import type { EndpointUse } from '../../core/access/endpoints.ts'
+import { type Finding, refusal, refusalsFor, warning } from '../../core/findings/finding.ts'
+import { hasWayBack } from '../../core/model/change.ts'
+import { isMetricGate } from '../../core/model/gate.ts'
+import type { SteeringPolicy } from '../../core/model/steering-policy.ts'
+import { gateFinding } from '../../core/steering/plan-notes.ts'
+import { readGates } from '../steering/read-gates.ts'
+import type { SteeringInput } from './check-input.ts'
 
 const NO_UNDO_OF_HOSTS = refusal(
   'noUndoOfHosts',

@@ -1,8 +1,8 @@
-import { daemonSetOf } from '../../core/drain/filters.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Reading } from '../run/reading.js'
-import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { daemonSetOf } from '../../core/drain/filters.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Reading } from '../run/reading.ts'
+import { READS_AT_ONCE } from '../workloads/workload-reader.ts'
 
 export async function existingDaemonSets(
   { connections, attempt }: Reading,

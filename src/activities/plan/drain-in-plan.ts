@@ -1,9 +1,9 @@
 // The checks of a job that only drains nodes. Each finds nothing for another job.
 
-import { failure } from '../../api/failures.js'
-import { rolesOf } from '../../core/cluster/drain-roles.js'
-import { heldByDeadNode, outOfService } from '../../core/drain/dead-node.js'
-import { podVerdict } from '../../core/drain/filters.js'
+import { failure } from '../../api/failures.ts'
+import { rolesOf } from '../../core/cluster/drain-roles.ts'
+import { heldByDeadNode, outOfService } from '../../core/drain/dead-node.ts'
+import { podVerdict } from '../../core/drain/filters.ts'
 import {
   expectedFailure,
   type Finding,
@@ -11,23 +11,23 @@ import {
   sayFinding,
   warning,
   withRemedies,
-} from '../../core/findings/finding.js'
-import { forcedPods } from '../../core/forecast/forced-pods.js'
-import { nodesDuring } from '../../core/forecast/future-nodes.js'
-import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.js'
-import { hasNoMachines, isMove } from '../../core/model/node-drain.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { RolloutSpec } from '../../core/model/spec.js'
-import { sayNames } from '../../core/text/lists.js'
-import type { PodLookup } from '../../core/workloads/pod-lookup.js'
-import { belongsToNode } from '../../core/workloads/room.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
-import { drainRightsRefusals } from '../../ports/drain-rights.js'
-import type { ClusterFacts } from '../cluster/facts.js'
-import { readMove } from '../cluster/read-move.js'
-import type { Step } from '../run/define-step.js'
-import type { PlanPods } from '../workloads/plan-pods.js'
-import type { PlanInput } from './check-input.js'
+} from '../../core/findings/finding.ts'
+import { forcedPods } from '../../core/forecast/forced-pods.ts'
+import { nodesDuring } from '../../core/forecast/future-nodes.ts'
+import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.ts'
+import { hasNoMachines, isMove } from '../../core/model/node-drain.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
+import { belongsToNode } from '../../core/workloads/room.ts'
+import { workloadPolicy } from '../../core/workloads/workload.ts'
+import { drainRightsRefusals } from '../../ports/drain-rights.ts'
+import type { ClusterFacts } from '../cluster/facts.ts'
+import { readMove } from '../cluster/read-move.ts'
+import type { Step } from '../run/define-step.ts'
+import type { PlanPods } from '../workloads/plan-pods.ts'
+import type { PlanInput } from './check-input.ts'
 
 /** Throws `NotAllowed`, and names all missing rights. */
 export async function mustHaveRightsOfDrain({ target, connections, attempt }: Step): Promise<void> {

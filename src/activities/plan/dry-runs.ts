@@ -1,13 +1,13 @@
-import { EVICT, type Permission } from '../../core/access/permissions.js'
-import type { Denial } from '../../core/forecast/impact-facts.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import { isServing } from '../../core/workloads/pod-health.js'
-import { byWorkload, isOfOperator } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Reading } from '../run/reading.js'
-import { once, READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { EVICT, type Permission } from '../../core/access/permissions.ts'
+import type { Denial } from '../../core/forecast/impact-facts.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import { isServing } from '../../core/workloads/pod-health.ts'
+import { byWorkload, isOfOperator } from '../../core/workloads/workload.ts'
+import { PortError } from '../../ports/errors.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Reading } from '../run/reading.ts'
+import { once, READS_AT_ONCE } from '../workloads/workload-reader.ts'
 
 const CREATE_PODS: Permission = { verb: 'create', group: '', resource: 'pods' }
 /** Each dry run calls the webhooks of the cluster. */

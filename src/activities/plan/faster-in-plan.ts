@@ -1,10 +1,10 @@
-import { plannedChanges } from '../../core/change/planned.js'
-import { inheritedRules } from '../../core/change/rules.js'
-import { type Finding, isRefusal } from '../../core/findings/finding.js'
-import { fasterLimit, fasterNote } from '../../core/forecast/faster-limit.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
-import { withPauses } from '../run/with-pauses.js'
-import type { PlanInput } from './check-input.js'
+import { plannedChanges } from '../../core/change/planned.ts'
+import { inheritedRules } from '../../core/change/rules.ts'
+import { type Finding, isRefusal } from '../../core/findings/finding.ts'
+import { fasterLimit, fasterNote } from '../../core/forecast/faster-limit.ts'
+import { workloadPolicy } from '../../core/workloads/workload.ts'
+import { withPauses } from '../run/with-pauses.ts'
+import type { PlanInput } from './check-input.ts'
 
 /** Names the flag that shortens a long rollout. `found` has the results of all other checks. */
 export async function fasterInPlan(input: PlanInput, found: readonly Finding[]): Promise<Finding[]> {

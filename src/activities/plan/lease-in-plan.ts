@@ -1,6 +1,6 @@
-import type { Finding } from '../../core/findings/finding.js'
-import { lockedBy, stateForTaker } from '../lease/take-lease.js'
-import type { PreviewInput } from './check-input.js'
+import type { Finding } from '../../core/findings/finding.ts'
+import { lockedBy, stateForTaker } from '../lease/take-lease.ts'
+import type { PreviewInput } from './check-input.ts'
 
 export async function lockRefusals({ step, lease }: PreviewInput): Promise<Finding[]> {
   const { holder } = lease.value

@@ -1,12 +1,12 @@
-import { gateReferences } from '../../core/access/access.js'
-import { type Finding, note, refusal, refusalsFor, warning } from '../../core/findings/finding.js'
-import { isObjectGate, settleSecondsOf } from '../../core/model/gate.js'
-import type { PoolWork } from '../../core/steering/estimate.js'
-import { gateFinding } from '../../core/steering/plan-notes.js'
-import { sayNames } from '../../core/text/lists.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
-import { tryObjectGates } from '../steering/read-object-gates.js'
-import type { SteeringInput } from './check-input.js'
+import { gateReferences } from '../../core/access/access.ts'
+import { type Finding, note, refusal, refusalsFor, warning } from '../../core/findings/finding.ts'
+import { isObjectGate, settleSecondsOf } from '../../core/model/gate.ts'
+import type { PoolWork } from '../../core/steering/estimate.ts'
+import { gateFinding } from '../../core/steering/plan-notes.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import { sayTimeSpan } from '../../core/time/time-span.ts'
+import { tryObjectGates } from '../steering/read-object-gates.ts'
+import type { SteeringInput } from './check-input.ts'
 
 /** Reads each gate on objects once. */
 export async function planObjectGates({ step, spec, policy, works }: SteeringInput): Promise<Finding[]> {

@@ -1,13 +1,13 @@
-import { toBatch } from '../../core/choice/next-batch.js'
-import { type Finding, warning } from '../../core/findings/finding.js'
-import { withoutPredictions } from '../../core/findings/lists.js'
-import { takesDown } from '../../core/model/batch.js'
-import { nameOf } from '../../core/model/member.js'
-import { sayApiDowntime, stopsTheApi } from '../../core/safety/api-downtime.js'
-import { failingPreflight, firstHoldups, recoversFirst } from '../../core/safety/first-preflight.js'
-import { quorumHoldups } from '../../core/safety/preflight.js'
-import { withQuorum } from '../preflight/preflight-batch.js'
-import type { PlanInput } from './check-input.js'
+import { toBatch } from '../../core/choice/next-batch.ts'
+import { type Finding, warning } from '../../core/findings/finding.ts'
+import { withoutPredictions } from '../../core/findings/lists.ts'
+import { takesDown } from '../../core/model/batch.ts'
+import { nameOf } from '../../core/model/member.ts'
+import { sayApiDowntime, stopsTheApi } from '../../core/safety/api-downtime.ts'
+import { failingPreflight, firstHoldups, recoversFirst } from '../../core/safety/first-preflight.ts'
+import { quorumHoldups } from '../../core/safety/preflight.ts'
+import { withQuorum } from '../preflight/preflight-batch.ts'
+import type { PlanInput } from './check-input.ts'
 
 /**
  * Tries the preflight of the first nodes, and the quorum check for the first etcd node and the first control-plane

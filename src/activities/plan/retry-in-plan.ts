@@ -1,11 +1,11 @@
-import { plannedChanges } from '../../core/change/planned.js'
-import { startsFirst } from '../../core/drain/start-first.js'
-import type { Finding } from '../../core/findings/finding.js'
-import { earlierFailuresInPlan } from '../../core/forecast/earlier-failures.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import { silencedChecks } from '../../core/safety/silenced-checks.js'
-import { isServing } from '../../core/workloads/pod-health.js'
-import type { PlanInput } from './check-input.js'
+import { plannedChanges } from '../../core/change/planned.ts'
+import { startsFirst } from '../../core/drain/start-first.ts'
+import type { Finding } from '../../core/findings/finding.ts'
+import { earlierFailuresInPlan } from '../../core/forecast/earlier-failures.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import { silencedChecks } from '../../core/safety/silenced-checks.ts'
+import { isServing } from '../../core/workloads/pod-health.ts'
+import type { PlanInput } from './check-input.ts'
 
 /** What an earlier failure of the open changes means for this rollout. */
 export function retryInPlan({ spec, facts, workloads }: PlanInput): Finding[] {

@@ -1,8 +1,8 @@
-import { outOfDate } from '../../core/choice/work.js'
-import { type Finding, refusalsFor } from '../../core/findings/finding.js'
-import { selfHostingProblems } from '../../core/safety/self-hosting.js'
-import { readSelfHosting } from '../cluster/self-hosting.js'
-import type { CheckInput } from './check-input.js'
+import { outOfDate } from '../../core/choice/work.ts'
+import { type Finding, refusalsFor } from '../../core/findings/finding.ts'
+import { selfHostingProblems } from '../../core/safety/self-hosting.ts'
+import { readSelfHosting } from '../cluster/self-hosting.ts'
+import type { CheckInput } from './check-input.ts'
 
 /** Returns why noderoll refuses to roll the cluster it runs in. Returns no reason if the spec sets `selfHosted`. */
 export async function selfHostingRefusals({

@@ -1,11 +1,11 @@
-import { impact } from '../../core/findings/effects.js'
-import { type Finding, failingAt } from '../../core/findings/finding.js'
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import { isChoosy, strandedPods } from '../../core/safety/stranded.js'
-import { isToDelete } from '../../core/strategies/rules.js'
-import { firstOf } from '../preflight/stranded-pods.js'
-import { WorkloadReader } from '../workloads/workload-reader.js'
-import type { PlanInput } from './check-input.js'
+import { impact } from '../../core/findings/effects.ts'
+import { type Finding, failingAt } from '../../core/findings/finding.ts'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import { isChoosy, strandedPods } from '../../core/safety/stranded.ts'
+import { isToDelete } from '../../core/strategies/rules.ts'
+import { firstOf } from '../preflight/stranded-pods.ts'
+import { WorkloadReader } from '../workloads/workload-reader.ts'
+import type { PlanInput } from './check-input.ts'
 
 /** Returns the lines of the plan about the machines at which the rollout will stop. */
 export async function strandedInPlan({ step, spec, facts: cluster, works, workloads }: PlanInput): Promise<Finding[]> {

@@ -1,9 +1,9 @@
-import { effect } from '../../core/findings/effects.js'
-import { attention, type Finding, refusal, withRemedies } from '../../core/findings/finding.js'
-import { runsLinux } from '../../core/offer/pod-checks.js'
-import { testImageRefusals, WITHOUT_TEST } from '../../core/offer/test-image.js'
-import { wordsFor } from '../../core/text/job-words.js'
-import type { CheckInput, PlanInput } from './check-input.js'
+import { effect } from '../../core/findings/effects.ts'
+import { attention, type Finding, refusal, withRemedies } from '../../core/findings/finding.ts'
+import { runsLinux } from '../../core/offer/pod-checks.ts'
+import { testImageRefusals, WITHOUT_TEST } from '../../core/offer/test-image.ts'
+import { wordsFor } from '../../core/text/job-words.ts'
+import type { CheckInput, PlanInput } from './check-input.ts'
 
 const ADMIT = 'allow pods with the label noderoll.io/test-pod, or set verify.testPod.namespace or verify.testPod.image'
 

@@ -1,11 +1,11 @@
-import { laterCrashes, sayLaterFault, watchedNodes } from '../../core/change/later-faults.js'
-import type { Change } from '../../core/model/change.js'
-import type { Member } from '../../core/model/member.js'
-import type { RolloutSpec } from '../../core/model/spec.js'
-import { isDemanded } from '../../core/offer/faults.js'
-import { timingOf } from '../../core/workloads/pod-health.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
-import type { Step } from '../run/define-step.js'
+import { laterCrashes, sayLaterFault, watchedNodes } from '../../core/change/later-faults.ts'
+import type { Change } from '../../core/model/change.ts'
+import type { Member } from '../../core/model/member.ts'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import { isDemanded } from '../../core/offer/faults.ts'
+import { timingOf } from '../../core/workloads/pod-health.ts'
+import { workloadPolicy } from '../../core/workloads/workload.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Each node would pay for the proof of a long run. So only runs of this many proof times count before the last check. */
 const LONGEST_RUN = 2

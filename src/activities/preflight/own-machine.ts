@@ -1,9 +1,9 @@
-import { type Finding, isRefusal } from '../../core/findings/finding.js'
-import { type Batch, takesDown } from '../../core/model/batch.js'
-import type { ClusterNodes, Member } from '../../core/model/member.js'
-import type { RolloutSpec } from '../../core/model/spec.js'
-import { ownMachineFinding } from '../../core/safety/own-machine.js'
-import type { Step } from '../run/define-step.js'
+import { type Finding, isRefusal } from '../../core/findings/finding.ts'
+import { type Batch, takesDown } from '../../core/model/batch.ts'
+import type { ClusterNodes, Member } from '../../core/model/member.ts'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import { ownMachineFinding } from '../../core/safety/own-machine.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Returns the node on whose machine noderoll itself runs, if no worker could continue without that machine. */
 export async function indispensableAmong({ world }: Step, members: readonly Member[]): Promise<Member | null> {

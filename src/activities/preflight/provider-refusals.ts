@@ -1,12 +1,12 @@
-import { sayRefusal } from '../../core/choice/work.js'
-import { dueSettings } from '../../core/goals/check-settings.js'
-import { type Batch, type BatchNode, batchNodeName, takesDown } from '../../core/model/batch.js'
-import type { Machine } from '../../core/model/machine.js'
-import type { Member } from '../../core/model/member.js'
-import { skip } from '../../core/remedies/for-nodes.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
-import type { Seen } from '../run/wait.js'
+import { sayRefusal } from '../../core/choice/work.ts'
+import { dueSettings } from '../../core/goals/check-settings.ts'
+import { type Batch, type BatchNode, batchNodeName, takesDown } from '../../core/model/batch.ts'
+import type { Machine } from '../../core/model/machine.ts'
+import type { Member } from '../../core/model/member.ts'
+import { skip } from '../../core/remedies/for-nodes.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Step } from '../run/define-step.ts'
+import type { Seen } from '../run/wait.ts'
 
 const REQUESTS_AT_ONCE = 10
 

@@ -1,12 +1,12 @@
-import type { Concluded, ReleaseInput } from '../../api/activities.js'
-import { changedNodesOf } from '../../core/change/changed-nodes.js'
-import { type Change, failureIdOf, union } from '../../core/model/change.js'
-import type { LastStop } from '../../core/model/last-stop.js'
-import type { PooledMachine } from '../../core/model/member.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import { hasHarm } from '../../core/outages/application-lines.js'
-import { outagesOf, withAccidents, withNews, withNotedOutages } from '../../core/outages/outage-sums.js'
-import { bounded } from '../../core/text/lists.js'
+import type { Concluded, ReleaseInput } from '../../api/activities.ts'
+import { changedNodesOf } from '../../core/change/changed-nodes.ts'
+import { type Change, failureIdOf, union } from '../../core/model/change.ts'
+import type { LastStop } from '../../core/model/last-stop.ts'
+import type { PooledMachine } from '../../core/model/member.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { hasHarm } from '../../core/outages/application-lines.ts'
+import { outagesOf, withAccidents, withNews, withNotedOutages } from '../../core/outages/outage-sums.ts'
+import { bounded } from '../../core/text/lists.ts'
 
 /** Joins what the workflow knows of its failure with what the final cleanup has found. A harmless cancel has no account. */
 export function accountOfStop(

@@ -1,13 +1,13 @@
-import type { ReleaseInput } from '../../api/activities.js'
-import { type Change, failureIdOf } from '../../core/model/change.js'
-import type { ChangedHost } from '../../core/model/changed-host.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import type { Task, TaskHost } from '../../core/model/task.js'
-import { changedHost, MOST_CHANGED_HOSTS, suspectHosts } from '../../core/tasks/changed-hosts.js'
-import type { ClusterFacts } from '../cluster/facts.js'
-import type { Step } from '../run/define-step.js'
-import { readHostEffect } from '../tasks/host-effect.js'
-import { asTaskHosts, taskCalls } from '../tasks/task-call.js'
+import type { ReleaseInput } from '../../api/activities.ts'
+import { type Change, failureIdOf } from '../../core/model/change.ts'
+import type { ChangedHost } from '../../core/model/changed-host.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import type { Task, TaskHost } from '../../core/model/task.ts'
+import { changedHost, MOST_CHANGED_HOSTS, suspectHosts } from '../../core/tasks/changed-hosts.ts'
+import type { ClusterFacts } from '../cluster/facts.ts'
+import type { Step } from '../run/define-step.ts'
+import { readHostEffect } from '../tasks/host-effect.ts'
+import { asTaskHosts, taskCalls } from '../tasks/task-call.ts'
 
 /** Asks the hosts what a failed task has changed. Returns a function that adds their answers to the stored failure. */
 export async function readChangedHosts(

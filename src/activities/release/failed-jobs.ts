@@ -1,12 +1,12 @@
 // A job that has failed on the new nodes may not run again within the next soak. So its failure outlasts the move.
 
-import { withoutMinute } from '../../core/drain/job-runs.js'
-import { withRuns } from '../../core/forecast/new-nodes.js'
-import { type Change, union } from '../../core/model/change.js'
-import type { StoredDrain } from '../../core/model/node-drain.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import { bounded } from '../../core/text/lists.js'
-import type { Step } from '../run/define-step.js'
+import { withoutMinute } from '../../core/drain/job-runs.ts'
+import { withRuns } from '../../core/forecast/new-nodes.ts'
+import { type Change, union } from '../../core/model/change.ts'
+import type { StoredDrain } from '../../core/model/node-drain.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { bounded } from '../../core/text/lists.ts'
+import type { Step } from '../run/define-step.ts'
 
 type Jobs = Pick<StoredDrain, 'failedJobs' | 'succeededJobs'>
 

@@ -1,13 +1,13 @@
-import { isOwn } from '../../core/change/events.js'
-import type { NotedPod } from '../../core/model/applications.js'
-import { type Change, union } from '../../core/model/change.js'
-import { nameOf } from '../../core/model/member.js'
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import { withNotes } from '../../core/rescue/noted-pods.js'
-import { bounded } from '../../core/text/lists.js'
-import type { Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
-import type { ChangedFacts } from '../workloads/changed-facts.js'
+import { isOwn } from '../../core/change/events.ts'
+import type { NotedPod } from '../../core/model/applications.ts'
+import { type Change, union } from '../../core/model/change.ts'
+import { nameOf } from '../../core/model/member.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import { withNotes } from '../../core/rescue/noted-pods.ts'
+import { bounded } from '../../core/text/lists.ts'
+import type { Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
+import type { ChangedFacts } from '../workloads/changed-facts.ts'
 
 /** Adds each failed pod to the open change of its node's pool. `alongside` are the workloads that failed with them. */
 export async function storeNotes(

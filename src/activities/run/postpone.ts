@@ -1,8 +1,8 @@
 import { Context } from '@temporalio/activity'
 import type { ApplicationFailure } from '@temporalio/common'
-import { type BatchNode, batchNodeName } from '../../core/model/batch.js'
-import type { HeartbeatDetails } from './attempt.js'
-import { reportWait, WHOLE_ROLLOUT } from './wait-report.js'
+import { type BatchNode, batchNodeName } from '../../core/model/batch.ts'
+import type { HeartbeatDetails } from './attempt.ts'
+import { reportWait, WHOLE_ROLLOUT } from './wait-report.ts'
 
 /**
  * Returns a step to the task queue before it has done anything, so that another worker or a later attempt runs it.

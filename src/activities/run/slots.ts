@@ -1,8 +1,8 @@
 import { ApplicationFailure } from '@temporalio/common'
-import type { NodeJob, RolloutActivities } from '../../api/activities.js'
-import { ACTIVITIES, type ActivityRow } from '../../core/monitoring/steps.js'
-import type { WithLimit } from './define-step.js'
-import { postpone } from './postpone.js'
+import type { NodeJob, RolloutActivities } from '../../api/activities.ts'
+import { ACTIVITIES, type ActivityRow } from '../../core/monitoring/steps.ts'
+import type { WithLimit } from './define-step.ts'
+import { postpone } from './postpone.ts'
 
 export const DEFAULT_SLOTS = 100
 export const MOST_SLOTS = 5_000

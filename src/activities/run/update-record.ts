@@ -1,6 +1,6 @@
-import type { ClusterRecord } from '../../core/model/record.js'
-import { portErrorKind } from '../../ports/errors.js'
-import { mayStillWrite, type Step } from './define-step.js'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import { mayStillWrite, type Step } from './define-step.ts'
 
 const MOST_CONFLICTS = 5
 

@@ -1,10 +1,10 @@
-import { type FailureType, failure } from '../../api/failures.js'
-import type { Remedy } from '../../core/findings/remedy.js'
-import { sayReasons } from '../../core/text/lists.js'
-import { pauseBeforeCheck } from '../../core/time/pauses.js'
-import { isTemporary } from '../../ports/errors.js'
-import type { Watching } from '../../ports/watching.js'
-import type { Attempt } from './attempt.js'
+import { type FailureType, failure } from '../../api/failures.ts'
+import type { Remedy } from '../../core/findings/remedy.ts'
+import { sayReasons } from '../../core/text/lists.ts'
+import { pauseBeforeCheck } from '../../core/time/pauses.ts'
+import { isTemporary } from '../../ports/errors.ts'
+import type { Watching } from '../../ports/watching.ts'
+import type { Attempt } from './attempt.ts'
 
 /**
  * The result of a check, or the reasons to wait.

@@ -1,6 +1,6 @@
-import type { Pausable } from '../../core/time/pausable.js'
-import type { Attempt } from './attempt.js'
-import { pause } from './wait.js'
+import type { Pausable } from '../../core/time/pausable.ts'
+import type { Attempt } from './attempt.ts'
+import { pause } from './wait.ts'
 
 /** Even a hundred calculations at once then delay a heartbeat by only two seconds. */
 const SLICE_MS = 20

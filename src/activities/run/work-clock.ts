@@ -1,5 +1,5 @@
 import { ApplicationFailure, msToNumber } from '@temporalio/common'
-import { LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../../api/timing.js'
+import { LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../../api/timing.ts'
 
 /** The time limit of a step, and how much of it all attempts together have used. */
 export interface WorkClock {

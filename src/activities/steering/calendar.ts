@@ -1,7 +1,7 @@
 import { Temporal } from 'temporal-polyfill'
-import { CALENDAR_DAYS } from '../../core/admission/window.js'
-import type { Window } from '../../core/model/steering-policy.js'
-import type { Calendar, Span } from '../../core/model/steering-state.js'
+import { CALENDAR_DAYS } from '../../core/admission/window.ts'
+import type { Window } from '../../core/model/steering-policy.ts'
+import type { Calendar, Span } from '../../core/model/steering-state.ts'
 
 /** A window lasts at most seven days, so one that is open now has opened within this time. */
 const DAYS_BACK = 8

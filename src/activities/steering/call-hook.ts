@@ -1,9 +1,9 @@
-import { failure, notYet } from '../../api/failures.js'
-import type { HookCall } from '../../api/steering.js'
-import type { Endpoints, WebhookAnswer } from '../../ports/endpoints.js'
-import { isTemporary, PortError } from '../../ports/errors.js'
-import type { Attempt } from '../run/attempt.js'
-import { pause } from '../run/wait.js'
+import { failure, notYet } from '../../api/failures.ts'
+import type { HookCall } from '../../api/steering.ts'
+import type { Endpoints, WebhookAnswer } from '../../ports/endpoints.ts'
+import { isTemporary, PortError } from '../../ports/errors.ts'
+import type { Attempt } from '../run/attempt.ts'
+import { pause } from '../run/wait.ts'
 
 const LONGEST_PAUSE_SECONDS = 30
 

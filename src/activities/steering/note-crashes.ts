@@ -1,9 +1,9 @@
-import { crashedOnNewNodes, type PodsOfMove, withRuns } from '../../core/forecast/new-nodes.js'
-import { type Change, union } from '../../core/model/change.js'
-import { bounded } from '../../core/text/lists.js'
-import type { ClusterPods } from '../../ports/workloads.js'
-import type { Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
+import { crashedOnNewNodes, type PodsOfMove, withRuns } from '../../core/forecast/new-nodes.ts'
+import { type Change, union } from '../../core/model/change.ts'
+import { bounded } from '../../core/text/lists.ts'
+import type { ClusterPods } from '../../ports/workloads.ts'
+import type { Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
 
 /** Stores the crashes and the runs of jobs on the new nodes, because their pods may be gone by the end of the move. */
 export async function noteCrashes(

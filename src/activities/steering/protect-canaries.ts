@@ -1,9 +1,9 @@
-import { protectCanaryChange, releaseCanaryChange } from '../../core/marks/canary.js'
-import { type Member, runsApplications } from '../../core/model/member.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import { changeNode } from '../node/change-node.js'
-import type { Step } from '../run/define-step.js'
+import { protectCanaryChange, releaseCanaryChange } from '../../core/marks/canary.ts'
+import { type Member, runsApplications } from '../../core/model/member.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import { changeNode } from '../node/change-node.ts'
+import type { Step } from '../run/define-step.ts'
 
 const WRITES_AT_ONCE = 10
 

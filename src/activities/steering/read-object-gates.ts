@@ -1,12 +1,12 @@
-import { gateReferences } from '../../core/access/access.js'
-import { unknownGate } from '../../core/admission/gate.js'
-import type { ObjectGate } from '../../core/model/gate.js'
-import { judgeObjects } from '../../core/steering/object-reading.js'
-import { sayNames } from '../../core/text/lists.js'
-import { PortError } from '../../ports/errors.js'
-import { sayProblems } from '../../spec/say-problems.js'
-import { defineStep, type Step } from '../run/define-step.js'
-import type { TriedGate } from './read-gates.js'
+import { gateReferences } from '../../core/access/access.ts'
+import { unknownGate } from '../../core/admission/gate.ts'
+import type { ObjectGate } from '../../core/model/gate.ts'
+import { judgeObjects } from '../../core/steering/object-reading.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import { PortError } from '../../ports/errors.ts'
+import { sayProblems } from '../../spec/say-problems.ts'
+import { defineStep, type Step } from '../run/define-step.ts'
+import type { TriedGate } from './read-gates.ts'
 
 export const readObjectGates = defineStep<'readObjectGates'>(
   { does: 'read the gates of', refusedAs: 'GateFailed' },

@@ -1,12 +1,12 @@
-import type { SteeringActivities } from '../../api/steering.js'
-import type { World } from '../../ports/connections.js'
-import { attempting } from '../run/attempt.js'
-import type { WithLimit } from '../run/define-step.js'
-import { calendarOf } from './calendar.js'
-import { callHook } from './call-hook.js'
-import { checkSoak } from './check-soak.js'
-import { readGates } from './read-gates.js'
-import { readObjectGates } from './read-object-gates.js'
+import type { SteeringActivities } from '../../api/steering.ts'
+import type { World } from '../../ports/connections.ts'
+import { attempting } from '../run/attempt.ts'
+import type { WithLimit } from '../run/define-step.ts'
+import { calendarOf } from './calendar.ts'
+import { callHook } from './call-hook.ts'
+import { checkSoak } from './check-soak.ts'
+import { readGates } from './read-gates.ts'
+import { readObjectGates } from './read-object-gates.ts'
 
 /** Windows, queries and hooks need no connection to the cluster. So the second hook also runs while the cluster is down. */
 export function steeringActivities(world: World): WithLimit<Omit<SteeringActivities, 'planSteering'>> {

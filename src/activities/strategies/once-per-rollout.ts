@@ -1,8 +1,8 @@
-import type { ClusterRecord } from '../../core/model/record.js'
-import type { LeaseStep } from '../run/define-step.js'
-import { releaseCanaries } from '../steering/protect-canaries.js'
-import { checkStoredGroups, settleGroups } from './replace/stored-groups.js'
-import { tidyNodes } from './replace/tidy-nodes.js'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import type { LeaseStep } from '../run/define-step.ts'
+import { releaseCanaries } from '../steering/protect-canaries.ts'
+import { checkStoredGroups, settleGroups } from './replace/stored-groups.ts'
+import { tidyNodes } from './replace/tidy-nodes.ts'
 
 /** What a strategy does for the whole cluster, besides its steps for single nodes. */
 interface OncePerRollout {

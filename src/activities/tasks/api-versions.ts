@@ -1,6 +1,6 @@
-import type { ClusterNodes } from '../../core/model/member.js'
-import type { ApiVersions } from '../../core/model/task.js'
-import type { Step } from '../run/define-step.js'
+import type { ClusterNodes } from '../../core/model/member.ts'
+import type { ApiVersions } from '../../core/model/task.ts'
+import type { Step } from '../run/define-step.ts'
 
 export async function readApiVersions({ connections, attempt }: Step, { members }: ClusterNodes): Promise<ApiVersions> {
   const { controlPlane, cluster } = connections

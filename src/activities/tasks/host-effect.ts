@@ -1,9 +1,9 @@
 import { log } from '@temporalio/activity'
-import type { HostEffect } from '../../core/tasks/changed-hosts.js'
-import { answerWithin } from '../../ports/deadline.js'
-import { capabilityOf } from '../../ports/machines.js'
-import type { TaskCall, TaskEnd } from '../../ports/tasks.js'
-import type { Step } from '../run/define-step.js'
+import type { HostEffect } from '../../core/tasks/changed-hosts.ts'
+import { answerWithin } from '../../ports/deadline.ts'
+import { capabilityOf } from '../../ports/machines.ts'
+import type { TaskCall, TaskEnd } from '../../ports/tasks.ts'
+import type { Step } from '../run/define-step.ts'
 
 const READ_MS = 25_000
 

@@ -1,7 +1,7 @@
-import type { RolloutSpec } from '../../core/model/spec.js'
-import type { World } from '../../ports/connections.js'
-import { PortError } from '../../ports/errors.js'
-import type { Parsed } from '../../spec/read.js'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import type { World } from '../../ports/connections.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Parsed } from '../../spec/read.ts'
 
 /** Adds the hash of the task's files to the spec, so that all hosts of a rollout get the same files. */
 export async function withPinnedTask(world: World, spec: RolloutSpec): Promise<Parsed<RolloutSpec>> {

@@ -1,10 +1,10 @@
-import type { TestPodSettings, TestPodState } from '../../core/model/test-pod.js'
-import { failedIn, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.js'
-import { unchangedNodes } from '../../core/workloads/surroundings.js'
-import { readFacts } from '../cluster/facts.js'
-import type { Step } from '../run/define-step.js'
-import { runningChanges } from '../workloads/changed-facts.js'
-import { readDns, TestPod } from './test-pod.js'
+import type { TestPodSettings, TestPodState } from '../../core/model/test-pod.ts'
+import { failedIn, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.ts'
+import { unchangedNodes } from '../../core/workloads/surroundings.ts'
+import { readFacts } from '../cluster/facts.ts'
+import type { Step } from '../run/define-step.ts'
+import { runningChanges } from '../workloads/changed-facts.ts'
+import { readDns, TestPod } from './test-pod.ts'
 
 /**
  * A test before the change can already fail because of it, if all DNS pods run on changed nodes. No further node would

@@ -1,5 +1,5 @@
-import { portErrorKind } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import { portErrorKind } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
 
 /** Deletes the test pods that a cancel or a lost worker has left. Returns a warning if that is refused. */
 export async function removeTestPods({ connections, attempt }: Step): Promise<string[]> {

@@ -1,8 +1,8 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import type { Remedy } from '../../core/findings/remedy.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { NodeTest, PodCheck, TestPodSettings, TestPodState } from '../../core/model/test-pod.js'
-import { podThatWaitsFor } from '../../core/offer/other-causes.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import type { Remedy } from '../../core/findings/remedy.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { NodeTest, PodCheck, TestPodSettings, TestPodState } from '../../core/model/test-pod.ts'
+import { podThatWaitsFor } from '../../core/offer/other-causes.ts'
 import {
   demandedChecks,
   failedIn,
@@ -11,7 +11,7 @@ import {
   TEST_POD_SECONDS,
   whereToLook,
   without,
-} from '../../core/offer/pod-checks.js'
+} from '../../core/offer/pod-checks.ts'
 import {
   type Elsewhere,
   type Excuse,
@@ -20,11 +20,11 @@ import {
   mayNeedUncordon,
   mayRefuseForFault,
   obstacleIn,
-} from '../../core/offer/test-excuse.js'
-import type { Step } from '../run/define-step.js'
-import type { Seen } from '../run/wait.js'
-import { TestPod } from './test-pod.js'
-import { tryElsewhere } from './try-elsewhere.js'
+} from '../../core/offer/test-excuse.ts'
+import type { Step } from '../run/define-step.ts'
+import type { Seen } from '../run/wait.ts'
+import { TestPod } from './test-pod.ts'
+import { tryElsewhere } from './try-elsewhere.ts'
 
 const NO_NODE = ''
 const POLL_MS = 500

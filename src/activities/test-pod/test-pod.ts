@@ -1,8 +1,8 @@
-import type { ClusterDns, PodCheck, TestPodSettings, TestPodState } from '../../core/model/test-pod.js'
-import { probesOf } from '../../core/offer/pod-checks.js'
-import type { TestPodPlace, TestPods } from '../../ports/test-pods.js'
-import { mayStillWrite, type Step } from '../run/define-step.js'
-import { poll } from './poll.js'
+import type { ClusterDns, PodCheck, TestPodSettings, TestPodState } from '../../core/model/test-pod.ts'
+import { probesOf } from '../../core/offer/pod-checks.ts'
+import type { TestPodPlace, TestPods } from '../../ports/test-pods.ts'
+import { mayStillWrite, type Step } from '../run/define-step.ts'
+import { poll } from './poll.ts'
 
 /** The test pod of one node. Its name is fixed, so another step or worker finds it again. */
 export class TestPod {

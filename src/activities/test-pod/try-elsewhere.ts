@@ -1,13 +1,13 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import type { TestPodSettings } from '../../core/model/test-pod.js'
-import { failedIn, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.js'
-import { type Elsewhere, type IncompleteTest, mayNeedUncordon } from '../../core/offer/test-excuse.js'
-import { witnessesOf } from '../../core/offer/witnesses.js'
-import { unchangedNodes } from '../../core/workloads/surroundings.js'
-import { readFacts } from '../cluster/facts.js'
-import type { Step } from '../run/define-step.js'
-import { runningChanges } from '../workloads/changed-facts.js'
-import { readDns, TestPod } from './test-pod.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import type { TestPodSettings } from '../../core/model/test-pod.ts'
+import { failedIn, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.ts'
+import { type Elsewhere, type IncompleteTest, mayNeedUncordon } from '../../core/offer/test-excuse.ts'
+import { witnessesOf } from '../../core/offer/witnesses.ts'
+import { unchangedNodes } from '../../core/workloads/surroundings.ts'
+import { readFacts } from '../cluster/facts.ts'
+import type { Step } from '../run/define-step.ts'
+import { runningChanges } from '../workloads/changed-facts.ts'
+import { readDns, TestPod } from './test-pod.ts'
 
 /** Runs the checks that fail on one node between other nodes, if possible between unchanged ones. */
 export async function tryElsewhere(

@@ -1,10 +1,10 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import type { Remedy } from '../../core/findings/remedy.js'
-import type { Machine } from '../../core/model/machine.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import type { LabelSelector } from '../../core/model/pods.js'
-import { SIZE_LABEL_SUFFIX, sizeLabelsFor, whyLabelsStay } from '../../core/offer/size-labels.js'
-import type { Step } from '../run/define-step.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import type { Remedy } from '../../core/findings/remedy.ts'
+import type { Machine } from '../../core/model/machine.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import type { LabelSelector } from '../../core/model/pods.ts'
+import { SIZE_LABEL_SUFFIX, sizeLabelsFor, whyLabelsStay } from '../../core/offer/size-labels.ts'
+import type { Step } from '../run/define-step.ts'
 
 const READ_LOG: Remedy = { kind: 'repair', text: 'find the cause with journalctl -u kubelet on the node, and fix it' }
 const STATE_FILES: Remedy = {

@@ -1,11 +1,11 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import { cordonUntilTested, uncordonAfterTest } from '../../core/groups/untested-mark.js'
-import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import type { NodeTest } from '../../core/model/test-pod.js'
-import { changeNode } from '../node/change-node.js'
-import type { Step } from '../run/define-step.js'
-import type { Seen } from '../run/wait.js'
-import { SecondTest, testBefore } from '../test-pod/second-test.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import { cordonUntilTested, uncordonAfterTest } from '../../core/groups/untested-mark.ts'
+import type { NodeChange, NodeRecord } from '../../core/model/node.ts'
+import type { NodeTest } from '../../core/model/test-pod.ts'
+import { changeNode } from '../node/change-node.ts'
+import type { Step } from '../run/define-step.ts'
+import type { Seen } from '../run/wait.ts'
+import { SecondTest, testBefore } from '../test-pod/second-test.ts'
 
 /** The part of a verification that concerns `verify.testPod`. */
 export class CheckWithPod {

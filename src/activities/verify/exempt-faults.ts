@@ -1,12 +1,12 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import { acceptedWorkloads } from '../../core/model/change.js'
-import type { PodRecord } from '../../core/model/pods.js'
-import { type Fault, isCritical, workloadOfFault } from '../../core/offer/faults.js'
-import { forCriticalPods, isExempt } from '../../core/workloads/exemptions.js'
-import { partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
-import type { Step } from '../run/define-step.js'
-import { readOwnChanges } from '../workloads/read-outages.js'
-import type { WorkloadReader } from '../workloads/workload-reader.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import { acceptedWorkloads } from '../../core/model/change.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
+import { type Fault, isCritical, workloadOfFault } from '../../core/offer/faults.ts'
+import { forCriticalPods, isExempt } from '../../core/workloads/exemptions.ts'
+import { partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.ts'
+import type { Step } from '../run/define-step.ts'
+import { readOwnChanges } from '../workloads/read-outages.ts'
+import type { WorkloadReader } from '../workloads/workload-reader.ts'
 
 /** Leaves out the faults of workloads that may fail. `pods` are those of the node. */
 export async function withoutExempt(

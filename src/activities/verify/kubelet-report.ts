@@ -1,8 +1,8 @@
-import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
-import { unlessForbidden } from '../../ports/errors.js'
-import type { Watching } from '../../ports/watching.js'
-import type { Step } from '../run/define-step.js'
-import { pause, type Seen } from '../run/wait.js'
+import { NODE_MONITOR_SECONDS } from '../../api/timing.ts'
+import { unlessForbidden } from '../../ports/errors.ts'
+import type { Watching } from '../../ports/watching.ts'
+import type { Step } from '../run/define-step.ts'
+import { pause, type Seen } from '../run/wait.ts'
 
 const NOT_ALLOWED =
   'noderoll may not read the Leases of nodes, so it waited for the node monitor after each restart of services. ' +

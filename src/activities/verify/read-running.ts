@@ -1,8 +1,8 @@
-import type { RolloutSpec } from '../../core/model/spec.js'
-import type { Running } from '../../core/offer/offer-of-node.js'
-import { byWorkload, isDaemonSet, workloadPolicy } from '../../core/workloads/workload.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import { READS_AT_ONCE, type WorkloadReader } from '../workloads/workload-reader.js'
+import type { RolloutSpec } from '../../core/model/spec.ts'
+import type { Running } from '../../core/offer/offer-of-node.ts'
+import { byWorkload, isDaemonSet, workloadPolicy } from '../../core/workloads/workload.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import { READS_AT_ONCE, type WorkloadReader } from '../workloads/workload-reader.ts'
 
 /** Reads what runs on a node. Nodes that share a reader read each DaemonSet only once. */
 export async function readRunning(

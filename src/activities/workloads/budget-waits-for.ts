@@ -1,8 +1,8 @@
-import { selectsPod } from '../../core/drain/disruption-budgets.js'
-import type { WaitingBudget } from '../../core/drain/drain-advice.js'
-import { lonePrimaryObstacle } from '../../core/drain/lone-primary.js'
-import { byWorkload, isFinished } from '../../core/workloads/workload.js'
-import type { Step } from '../run/define-step.js'
+import { selectsPod } from '../../core/drain/disruption-budgets.ts'
+import type { WaitingBudget } from '../../core/drain/drain-advice.ts'
+import { lonePrimaryObstacle } from '../../core/drain/lone-primary.ts'
+import { byWorkload, isFinished } from '../../core/workloads/workload.ts'
+import type { Step } from '../run/define-step.ts'
 
 const MOST_NAMED = 3
 

@@ -1,6 +1,6 @@
-import { lacksRoom, successorsAmong } from '../../core/workloads/new-pods.js'
-import { defineStep } from '../run/define-step.js'
-import { waitFor } from '../run/wait.js'
+import { lacksRoom, successorsAmong } from '../../core/workloads/new-pods.ts'
+import { defineStep } from '../run/define-step.ts'
+import { waitFor } from '../run/wait.ts'
 
 const NO_NODE = ''
 /** A pod that no scheduler has judged after this time counts as one without room. */

@@ -1,8 +1,8 @@
-import { timingOf } from '../../core/workloads/pod-health.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
-import { defineStep } from '../run/define-step.js'
-import { readChanged, surveyChange } from './changed-facts.js'
-import { unfitNodes } from './unfit-nodes.js'
+import { timingOf } from '../../core/workloads/pod-health.ts'
+import { workloadPolicy } from '../../core/workloads/workload.ts'
+import { defineStep } from '../run/define-step.ts'
+import { readChanged, surveyChange } from './changed-facts.ts'
+import { unfitNodes } from './unfit-nodes.ts'
 
 /** Finds the changed nodes that have blocked a drain, because the successors of its pods cannot start there. */
 export const findUnfitNodes = defineStep<'findUnfitNodes'>(

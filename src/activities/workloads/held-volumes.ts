@@ -1,9 +1,9 @@
-import { type PodRecord, podName } from '../../core/model/pods.js'
-import { hasLasted, type Timing } from '../../core/workloads/pod-health.js'
-import type { PodLookup } from '../../core/workloads/pod-lookup.js'
-import { isFinished } from '../../core/workloads/workload.js'
-import { isForbidden } from '../../ports/errors.js'
-import type { WorkloadReader } from './workload-reader.js'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import { hasLasted, type Timing } from '../../core/workloads/pod-health.ts'
+import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
+import { isFinished } from '../../core/workloads/workload.ts'
+import { isForbidden } from '../../ports/errors.ts'
+import type { WorkloadReader } from './workload-reader.ts'
 
 /** Sets `heldVolume` if the pod waits for a disk that a pod on another node keeps. Its status is that of a slow pod. */
 export async function withHeldVolume(

@@ -1,7 +1,7 @@
-import type { ClusterRecord } from '../../core/model/record.js'
-import { withNewcomers } from '../../core/workloads/baseline.js'
-import type { Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { withNewcomers } from '../../core/workloads/baseline.ts'
+import type { Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
 
 /** A workload can arrive after the choice of its node. The drain would remove the only evidence that it has run. */
 export async function noteNewcomers(step: Step, nodeName: string): Promise<ClusterRecord | null> {

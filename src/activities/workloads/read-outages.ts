@@ -1,9 +1,9 @@
-import { isOwn } from '../../core/change/events.js'
-import { newsAfter, type OutageCursor, type OutageNews, spansAfter } from '../../core/outages/outage-sums.js'
-import { baselineOf } from '../../core/workloads/baseline.js'
-import { PortError } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
-import type { ChangedFacts } from './changed-facts.js'
+import { isOwn } from '../../core/change/events.ts'
+import { newsAfter, type OutageCursor, type OutageNews, spansAfter } from '../../core/outages/outage-sums.ts'
+import { baselineOf } from '../../core/workloads/baseline.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Step } from '../run/define-step.ts'
+import type { ChangedFacts } from './changed-facts.ts'
 
 /** Without a cursor, the count begins now. Returns nothing after an error, because these figures decide nothing. */
 export async function readOutages(step: Step, cursor: OutageCursor | undefined): Promise<OutageNews | undefined> {

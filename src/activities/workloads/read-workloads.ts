@@ -1,6 +1,6 @@
-import { beforeEviction } from '../../core/workloads/allowance.js'
-import { defineStep } from '../run/define-step.js'
-import { readChanged, surveyChange } from './changed-facts.js'
+import { beforeEviction } from '../../core/workloads/allowance.ts'
+import { defineStep } from '../run/define-step.ts'
+import { readChanged, surveyChange } from './changed-facts.ts'
 
 /** Reads the workloads of a node again, because more pods can arrive between the choice of the node and its cordon. */
 export const readWorkloads = defineStep<'readWorkloads'>(

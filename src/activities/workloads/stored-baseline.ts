@@ -1,10 +1,10 @@
-import { isOwn } from '../../core/change/events.js'
-import { workingAtBaseline } from '../../core/drain/last-pod.js'
-import type { Baseline } from '../../core/model/baseline.js'
-import type { Change } from '../../core/model/change.js'
-import type { ClusterRecord } from '../../core/model/record.js'
-import { withNotedOutages } from '../../core/outages/outage-sums.js'
-import { beforeUndo } from '../../core/workloads/awaiting-undo.js'
+import { isOwn } from '../../core/change/events.ts'
+import { workingAtBaseline } from '../../core/drain/last-pod.ts'
+import type { Baseline } from '../../core/model/baseline.ts'
+import type { Change } from '../../core/model/change.ts'
+import type { ClusterRecord } from '../../core/model/record.ts'
+import { withNotedOutages } from '../../core/outages/outage-sums.ts'
+import { beforeUndo } from '../../core/workloads/awaiting-undo.ts'
 import {
   afterLook,
   afterRest,
@@ -12,18 +12,18 @@ import {
   runningOf,
   withBaseline,
   withFirstLook,
-} from '../../core/workloads/baseline.js'
-import { gapsWith, type Judged, sayLack } from '../../core/workloads/judgement.js'
-import { timingOf } from '../../core/workloads/pod-health.js'
-import { memoryOf } from '../../core/workloads/scope.js'
-import { withOldCrashes } from '../../core/workloads/slow-crashes.js'
-import { type Surroundings, surroundingsOf } from '../../core/workloads/surroundings.js'
-import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
-import type { Step } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
-import { crashedPods } from './restarts.js'
-import { type Survey, surveyOf } from './survey.js'
-import { WorkloadReader } from './workload-reader.js'
+} from '../../core/workloads/baseline.ts'
+import { gapsWith, type Judged, sayLack } from '../../core/workloads/judgement.ts'
+import { timingOf } from '../../core/workloads/pod-health.ts'
+import { memoryOf } from '../../core/workloads/scope.ts'
+import { withOldCrashes } from '../../core/workloads/slow-crashes.ts'
+import { type Surroundings, surroundingsOf } from '../../core/workloads/surroundings.ts'
+import { DEFAULT_POLICY } from '../../core/workloads/workload.ts'
+import type { Step } from '../run/define-step.ts'
+import { updateRecord } from '../run/update-record.ts'
+import { crashedPods } from './restarts.ts'
+import { type Survey, surveyOf } from './survey.ts'
+import { WorkloadReader } from './workload-reader.ts'
 
 /** Judges all troubled workloads from fresh lists. It skips none, because the next spec may skip others. */
 export async function judgeAll(

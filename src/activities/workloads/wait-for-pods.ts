@@ -1,8 +1,8 @@
-import { timingOf } from '../../core/workloads/pod-health.js'
-import type { CheckedSpec } from '../../core/workloads/scope.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
-import type { Step } from '../run/define-step.js'
-import { type Seen, waitFor } from '../run/wait.js'
+import { timingOf } from '../../core/workloads/pod-health.ts'
+import type { CheckedSpec } from '../../core/workloads/scope.ts'
+import { workloadPolicy } from '../../core/workloads/workload.ts'
+import type { Step } from '../run/define-step.ts'
+import { type Seen, waitFor } from '../run/wait.ts'
 
 const LOOKS_PER_PROOF = 15
 const LEAST_PAUSE_SECONDS = 0.2

@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { printable } from '../../core/text/printable.js'
-import { foldLines, terminalWidth } from '../output/layout.js'
+import { printable } from '../../core/text/printable.ts'
+import { foldLines, terminalWidth } from '../output/layout.ts'
 
 /** Returns whether `agrees` would ask a user who cannot see stdout, because it goes to a file. */
 export function asksWithoutStdout({ yes }: { readonly yes?: true }): boolean {

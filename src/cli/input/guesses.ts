@@ -1,4 +1,4 @@
-import { DEFAULT_SPEC } from '../output/known-spec.js'
+import { DEFAULT_SPEC } from '../output/known-spec.ts'
 
 /** Commands and options that people know from other tools, and what to do instead. NODES stands for the typed names. */
 const GUESSES: Readonly<Record<string, string>> = {

@@ -1,8 +1,8 @@
 // `--as` and `--as-group`, with their meaning in kubectl.
 
 import { type Command, Option } from 'commander'
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { OwnLogin } from '../../local/own-login.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { OwnLogin } from '../../local/own-login.ts'
 
 export interface ImpersonationOptions {
   readonly as?: string

@@ -1,10 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { areFields, type Fields, NOT_FOR_UNDO } from '../../core/findings/further-fields.js'
-import type { RolloutRequest } from '../../spec/schema.js'
-import { type GlobalOptions, poolOption } from './options.js'
-import { readRollout } from './spec-file.js'
-import { type TaskOptions, withTaskOptions } from './task-options.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { areFields, type Fields, NOT_FOR_UNDO } from '../../core/findings/further-fields.ts'
+import type { RolloutRequest } from '../../spec/schema.ts'
+import { type GlobalOptions, poolOption } from './options.ts'
+import { readRollout } from './spec-file.ts'
+import { type TaskOptions, withTaskOptions } from './task-options.ts'
 
 /** The options that change the spec for one rollout. */
 export interface JobOptions extends TaskOptions {

@@ -3,13 +3,13 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
-import type { TargetRequest } from '../../client/check-request.js'
-import type { ConnectionOptions } from '../../client/connection-settings.js'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { NODES_PROVIDER } from '../../core/model/node-drain.js'
-import { useOwnLogin } from '../../local/own-login.js'
-import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
-import { addImpersonation, type ImpersonationOptions, impersonationIn, impersonationWords } from './impersonation.js'
+import type { TargetRequest } from '../../client/check-request.ts'
+import type { ConnectionOptions } from '../../client/connection-settings.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { NODES_PROVIDER } from '../../core/model/node-drain.ts'
+import { useOwnLogin } from '../../local/own-login.ts'
+import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.ts'
+import { addImpersonation, type ImpersonationOptions, impersonationIn, impersonationWords } from './impersonation.ts'
 
 export interface KubeconfigOptions
   extends ImpersonationOptions,
@@ -44,8 +44,8 @@ export async function kubernetesOf(
   if (options.namespace !== undefined && (options.address ?? options.env) === undefined)
     throw new NoderollError('usage', NOT_OF_KUBERNETES)
   const [{ kubectlOptions }, { currentContext, hasOnlyPodLogin }] = await Promise.all([
-    import('./kubectl-options.js'),
-    import('../../local/cluster-of-drain.js'),
+    import('./kubectl-options.ts'),
+    import('../../local/cluster-of-drain.ts'),
   ])
   useOwnLogin({ allowsInsecure: true, usesTerminal: true, ...impersonationIn(options) })
   const asked: TargetRequest['kubernetes'] = {
@@ -79,7 +79,7 @@ export async function targetOfKubeconfig(
       cause,
     })
   })
-  const { clusterOfDrain } = await import('../../local/cluster-of-drain.js')
+  const { clusterOfDrain } = await import('../../local/cluster-of-drain.ts')
   const { cluster } = await clusterOfDrain(kubernetes)
   return { cluster, kubernetes, machines: { provider: NODES_PROVIDER } }
 }

@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os'
 import { type Command, Option } from 'commander'
-import type { ConnectionOptions } from '../../client/connection-settings.js'
-import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
-import { personalOptions } from './repeated-options.js'
+import type { ConnectionOptions } from '../../client/connection-settings.ts'
+import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.ts'
+import { personalOptions } from './repeated-options.ts'
 
 const FORMATS = ['text', 'json', 'yaml'] as const
 export type Format = (typeof FORMATS)[number]

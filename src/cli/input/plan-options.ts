@@ -1,8 +1,8 @@
 import { Option } from 'commander'
-import type { PlanReport } from '../../api/activities.js'
-import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
-import { FAILED_CHECK_OFF } from '../../core/safety/silenced-checks.js'
-import { EXIT, type ExitCode } from '../output/exit-codes.js'
+import type { PlanReport } from '../../api/activities.ts'
+import { UNKNOWN_GROUP } from '../../core/hosts/inventory.ts'
+import { FAILED_CHECK_OFF } from '../../core/safety/silenced-checks.ts'
+import { EXIT, type ExitCode } from '../output/exit-codes.ts'
 
 /** The options of each command that shows a plan. */
 export interface PlanViewOptions {

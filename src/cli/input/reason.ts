@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import { NoderollError } from '../../client/noderoll-error.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
 
 const PLACEHOLDER = 'TEXT'
 

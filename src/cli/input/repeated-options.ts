@@ -1,9 +1,9 @@
 // Advice repeats the options of a call. It leaves out `--yes`, so that a person sees the plan of a retry.
 
-import type { NoderollUser } from '../../core/findings/reader.js'
-import type { JobSpec } from '../../core/model/spec.js'
-import { commandOf, isShortCommand } from '../../core/remedies/again.js'
-import { printableLine } from '../../core/text/printable.js'
+import type { NoderollUser } from '../../core/findings/reader.ts'
+import type { JobSpec } from '../../core/model/spec.ts'
+import { commandOf, isShortCommand } from '../../core/remedies/again.ts'
+import { printableLine } from '../../core/text/printable.ts'
 
 /** For each option, its flag. */
 type Flags = Readonly<Record<string, string>>

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
-import type { TargetRequest } from '../../client/check-request.js'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { printableLine } from '../../core/text/printable.js'
-import { DEFAULT_SPEC } from '../output/known-spec.js'
-import type { KubeconfigOptions } from './kubeconfig-target.js'
-import { namesKubeconfig, targetOfKubeconfig } from './kubeconfig-target.js'
-import { type GlobalOptions, specFileOption } from './options.js'
-import { readTarget, useDefaultSpecOf } from './spec-file.js'
+import type { TargetRequest } from '../../client/check-request.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import { DEFAULT_SPEC } from '../output/known-spec.ts'
+import type { KubeconfigOptions } from './kubeconfig-target.ts'
+import { namesKubeconfig, targetOfKubeconfig } from './kubeconfig-target.ts'
+import { type GlobalOptions, specFileOption } from './options.ts'
+import { readTarget, useDefaultSpecOf } from './spec-file.ts'
 
 export interface FileOption extends KubeconfigOptions {
   readonly file?: string

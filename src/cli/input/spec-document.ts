@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { strictJsonSchema } from '../../client/strict-spec.js'
-import { sayNames } from '../../core/text/lists.js'
-import { bytesOfStream } from '../../files/bytes.js'
-import { FileError } from '../../files/file-error.js'
-import { type Document, readDocument } from '../../files/read-document.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { strictJsonSchema } from '../../client/strict-spec.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import { bytesOfStream } from '../../files/bytes.ts'
+import { FileError } from '../../files/file-error.ts'
+import { type Document, readDocument } from '../../files/read-document.ts'
 
 /** Reads a spec without checking its fields. The path `-` means stdin. */
 export async function readSpecDocument(path: string): Promise<Document> {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { RECIPES } from '../../core/model/task.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { RECIPES } from '../../core/model/task.ts'
 
 export interface TaskOptions {
   readonly task?: string

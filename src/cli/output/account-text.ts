@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
-import type { AccountReason, NodeAccount } from '../../core/account/account.js'
-import { sayAccount, sayAccountReason } from '../../core/account/say.js'
+import type { AccountReason, NodeAccount } from '../../core/account/account.ts'
+import { sayAccount, sayAccountReason } from '../../core/account/say.ts'
 
 /** `isShown` leaves out the reasons that another paragraph gives. */
 export function accountLines(account: NodeAccount | undefined, isShown: (reason: AccountReason) => boolean): string[] {

@@ -1,4 +1,4 @@
-import { sayNames } from '../../core/text/lists.js'
+import { sayNames } from '../../core/text/lists.ts'
 
 const MOST_OF_A_KIND = 10
 

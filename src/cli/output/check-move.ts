@@ -1,11 +1,11 @@
 // What `noderoll check --to` says about the move itself.
 
-import type { CheckMove, MoveFinding } from '../../core/check/report.js'
-import { sayFindingTo } from '../../core/findings/finding.js'
-import { withoutKind } from '../../core/model/workload-state.js'
-import { counted, sayNames } from '../../core/text/lists.js'
-import { groupsOf, WIDTH } from './check-screen.js'
-import { foldLines } from './layout.js'
+import type { CheckMove, MoveFinding } from '../../core/check/report.ts'
+import { sayFindingTo } from '../../core/findings/finding.ts'
+import { withoutKind } from '../../core/model/workload-state.ts'
+import { counted, sayNames } from '../../core/text/lists.ts'
+import { groupsOf, WIDTH } from './check-screen.ts'
+import { foldLines } from './layout.ts'
 
 const MOST_NAMES = 3
 const HEADINGS: Readonly<Record<MoveFinding['level'], string>> = {

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
-import { accessEntryOf, type Task } from '../../core/model/task.js'
-import { inShell } from '../../core/text/shell-word.js'
-import { DEFAULT_SPEC } from './known-spec.js'
+import { accessEntryOf, type Task } from '../../core/model/task.ts'
+import { inShell } from '../../core/text/shell-word.ts'
+import { DEFAULT_SPEC } from './known-spec.ts'
 
 /** Returns the command that continues an interrupted `run` from `folder`. A spec from stdin has no path. */
 export function continueCommand(specPath: unknown, task: Task | undefined, folder: string): string {

@@ -1,4 +1,4 @@
-import type { ErrorKind } from '../../client/noderoll-error.js'
+import type { ErrorKind } from '../../client/noderoll-error.ts'
 
 /** docs/reference/cli.md lists these exit codes, too. Update both together. */
 export const EXIT = {

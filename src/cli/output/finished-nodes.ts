@@ -1,5 +1,5 @@
-import { isEnded, type StepLog, sayStep } from '../../core/model/progress.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
+import { isEnded, type StepLog, sayStep } from '../../core/model/progress.ts'
+import { sayTimeSpan } from '../../core/time/time-span.ts'
 
 /** Follows the log of a rollout, to say once of each node how it has ended. */
 export class FinishedNodes {

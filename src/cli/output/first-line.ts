@@ -1,6 +1,6 @@
-import { printableLine } from '../../core/text/printable.js'
-import type { RolloutRequest } from '../../spec/schema.js'
-import type { Format } from '../input/options.js'
+import { printableLine } from '../../core/text/printable.ts'
+import type { RolloutRequest } from '../../spec/schema.ts'
+import type { Format } from '../input/options.ts'
 
 /** Answers a person before the SDKs load, which takes seconds. A program that asks for JSON or YAML gets no such line. */
 export function sayFirstLine(

@@ -1,5 +1,5 @@
-import { inShell } from '../../core/text/shell-word.js'
-import { DEFAULT_SPEC } from './known-spec.js'
+import { inShell } from '../../core/text/shell-word.ts'
+import { DEFAULT_SPEC } from './known-spec.ts'
 
 interface WrittenSpec {
   readonly file: string

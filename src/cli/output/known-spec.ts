@@ -1,7 +1,7 @@
-import { type NoderollUser, type Reader, sayCommand, withSpec } from '../../core/findings/reader.js'
-import { withKubectlOptions } from '../../core/text/commands-in-text.js'
-import { inDrainOptions } from '../../core/text/drain-options.js'
-import { printableLine } from '../../core/text/printable.js'
+import { type NoderollUser, type Reader, sayCommand, withSpec } from '../../core/findings/reader.ts'
+import { withKubectlOptions } from '../../core/text/commands-in-text.ts'
+import { inDrainOptions } from '../../core/text/drain-options.ts'
+import { printableLine } from '../../core/text/printable.ts'
 
 export const DEFAULT_SPEC = 'rollout.yaml'
 

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import Table from 'cli-table3'
-import { isCommand, splitAtCommands, wordsOf } from '../../core/text/commands-in-text.js'
-import { withOwnName } from './own-name.js'
+import { isCommand, splitAtCommands, wordsOf } from '../../core/text/commands-in-text.ts'
+import { withOwnName } from './own-name.ts'
 
 /** Joins blocks of lines, with a blank line between two blocks. Skips `false` lines and empty blocks. */
 export function paragraphs(...blocks: readonly (readonly (string | false)[])[]): string[] {

@@ -1,9 +1,9 @@
-import type { ListedRollout } from '../../client/list-rollouts.js'
-import { shortRunId } from '../../core/model/holder.js'
-import { counted } from '../../core/text/lists.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
-import type { Interruption } from '../session/open-rollout.js'
-import { paragraphs, table, terminalWidth } from './layout.js'
+import type { ListedRollout } from '../../client/list-rollouts.ts'
+import { shortRunId } from '../../core/model/holder.ts'
+import { counted } from '../../core/text/lists.ts'
+import { sayTimeSpan } from '../../core/time/time-span.ts'
+import type { Interruption } from '../session/open-rollout.ts'
+import { paragraphs, table, terminalWidth } from './layout.ts'
 
 type Listed = ListedRollout & { readonly interruption?: Interruption }
 

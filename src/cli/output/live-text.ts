@@ -1,14 +1,14 @@
 import { styleText } from 'node:util'
 import ms from 'ms'
-import type { PoolCounts } from '../../core/model/batch.js'
-import { isEnded, type NodeProgress, type Progress, sayStep } from '../../core/model/progress.js'
-import { headline, isPastLastNode } from '../../core/monitoring/headline.js'
-import { saySkips, withSharedWaits } from '../../core/monitoring/shared-reasons.js'
-import { splitAtCommands } from '../../core/text/commands-in-text.js'
-import { wordsFor } from '../../core/text/job-words.js'
-import { KnownSpec } from './known-spec.js'
-import { foldLines, paragraphs, rowsOf, table } from './layout.js'
-import { changeLine, lastErrorLine, sayEnd, shortTime, waitLines } from './progress-text.js'
+import type { PoolCounts } from '../../core/model/batch.ts'
+import { isEnded, type NodeProgress, type Progress, sayStep } from '../../core/model/progress.ts'
+import { headline, isPastLastNode } from '../../core/monitoring/headline.ts'
+import { saySkips, withSharedWaits } from '../../core/monitoring/shared-reasons.ts'
+import { splitAtCommands } from '../../core/text/commands-in-text.ts'
+import { wordsFor } from '../../core/text/job-words.ts'
+import { KnownSpec } from './known-spec.ts'
+import { foldLines, paragraphs, rowsOf, table } from './layout.ts'
+import { changeLine, lastErrorLine, sayEnd, shortTime, waitLines } from './progress-text.ts'
 
 export interface Frame {
   readonly columns: number

@@ -1,13 +1,13 @@
 import { clearScreenDown, moveCursor } from 'node:readline'
 import { createLogUpdate } from 'log-update'
-import type { Progress } from '../../core/model/progress.js'
-import { isCommand } from '../../core/text/commands-in-text.js'
-import { printableIn } from '../../core/text/printable.js'
-import { FinishedNodes } from './finished-nodes.js'
-import { rowsOf } from './layout.js'
-import { liveText } from './live-text.js'
-import type { Output, WatchView } from './output.js'
-import { progressText } from './progress-text.js'
+import type { Progress } from '../../core/model/progress.ts'
+import { isCommand } from '../../core/text/commands-in-text.ts'
+import { printableIn } from '../../core/text/printable.ts'
+import { FinishedNodes } from './finished-nodes.ts'
+import { rowsOf } from './layout.ts'
+import { liveText } from './live-text.ts'
+import type { Output, WatchView } from './output.ts'
+import { progressText } from './progress-text.ts'
 
 /** Returns whether the terminal can show characters outside ASCII, according to its locale. */
 function isUnicodeTerminal(): boolean {

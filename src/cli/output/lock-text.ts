@@ -1,5 +1,5 @@
-import { type SignOfLife, sayLastSign, TAKE_OVER_SILENT } from '../../core/cluster/lock.js'
-import { inShell } from '../../core/text/shell-word.js'
+import { type SignOfLife, sayLastSign, TAKE_OVER_SILENT } from '../../core/cluster/lock.ts'
+import { inShell } from '../../core/text/shell-word.ts'
 
 /** For a `noderoll run` on another computer. The clocks only choose the advice; they decide no takeover. */
 export function signLines(holder: string, sign: SignOfLife, nowMs: number): string[] {

@@ -1,12 +1,12 @@
-import type { PlanReport } from '../../api/activities.js'
-import { sayFinding } from '../../core/findings/finding.js'
-import { sentencesOf } from '../../core/findings/lists.js'
-import type { Progress, ProgressRequest } from '../../core/model/progress.js'
-import { printable, printableIn, printableJson } from '../../core/text/printable.js'
-import type { Format } from '../input/options.js'
-import { KnownSpec } from './known-spec.js'
-import { foldLines, terminalWidth } from './layout.js'
-import { printableYaml } from './printable-yaml.js'
+import type { PlanReport } from '../../api/activities.ts'
+import { sayFinding } from '../../core/findings/finding.ts'
+import { sentencesOf } from '../../core/findings/lists.ts'
+import type { Progress, ProgressRequest } from '../../core/model/progress.ts'
+import { printable, printableIn, printableJson } from '../../core/text/printable.ts'
+import type { Format } from '../input/options.ts'
+import { KnownSpec } from './known-spec.ts'
+import { foldLines, terminalWidth } from './layout.ts'
+import { printableYaml } from './printable-yaml.ts'
 
 /**
  * Writes results to stdout in the chosen format, and everything else to stderr.

@@ -1,4 +1,4 @@
-import { NAMES } from '../../core/text/commands-in-text.js'
+import { NAMES } from '../../core/text/commands-in-text.ts'
 
 /** In a sentence, "noderoll worker" is a process. The scripts for completion know only the command `noderoll`. */
 const COMMAND = new RegExp(

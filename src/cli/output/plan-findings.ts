@@ -1,9 +1,9 @@
-import { entryOf, type Harm, withHarm } from '../../core/findings/effects.js'
-import { type Finding, sayFindingTo } from '../../core/findings/finding.js'
-import type { Reader } from '../../core/findings/reader.js'
-import { bySummary, joinedSummary } from '../../core/findings/summaries.js'
-import { sayNames } from '../../core/text/lists.js'
-import { cappedByKind, type KindedLine } from './capped.js'
+import { entryOf, type Harm, withHarm } from '../../core/findings/effects.ts'
+import { type Finding, sayFindingTo } from '../../core/findings/finding.ts'
+import type { Reader } from '../../core/findings/reader.ts'
+import { bySummary, joinedSummary } from '../../core/findings/summaries.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import { cappedByKind, type KindedLine } from './capped.ts'
 
 const SOME_NAMES = 5
 

@@ -1,6 +1,6 @@
-import type { PlanReport } from '../../api/activities.js'
-import { GRANT_PERMISSION } from '../../core/access/permissions.js'
-import { type Finding, isRefusal, sayFinding } from '../../core/findings/finding.js'
+import type { PlanReport } from '../../api/activities.ts'
+import { GRANT_PERMISSION } from '../../core/access/permissions.ts'
+import { type Finding, isRefusal, sayFinding } from '../../core/findings/finding.ts'
 
 const CODES = ['missingPermission', 'missingRecord', 'testPodNotAllowed']
 

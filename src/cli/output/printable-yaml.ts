@@ -1,5 +1,5 @@
 import { Document, visit } from 'yaml'
-import { printable, UNSEEN } from '../../core/text/printable.js'
+import { printable, UNSEEN } from '../../core/text/printable.ts'
 
 /** Returns YAML that is safe to print in a terminal. Parsing it returns the original value. */
 export function printableYaml(value: unknown): string {

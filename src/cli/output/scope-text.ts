@@ -1,5 +1,5 @@
-import type { PlanReport } from '../../api/activities.js'
-import { counted, sayNames } from '../../core/text/lists.js'
+import type { PlanReport } from '../../api/activities.ts'
+import { counted, sayNames } from '../../core/text/lists.ts'
 
 /** An account names the nodes in no pool itself. */
 export function scopeLines({ scope, account }: Pick<PlanReport, 'scope' | 'account'>): string[] {

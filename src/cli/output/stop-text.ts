@@ -1,11 +1,11 @@
 import { styleText } from 'node:util'
-import { ANY_NODEROLL_USER, noderollCommand, type Reader } from '../../core/findings/reader.js'
-import { adviceOf, type Remedy } from '../../core/findings/remedy.js'
-import type { FailedPod } from '../../core/model/applications.js'
-import type { Stop } from '../../core/remedies/stop.js'
-import { shownWays } from '../../core/remedies/ways-out.js'
-import { logCommand } from '../../core/rescue/log-command.js'
-import { paragraphs, wrap } from './layout.js'
+import { ANY_NODEROLL_USER, noderollCommand, type Reader } from '../../core/findings/reader.ts'
+import { adviceOf, type Remedy } from '../../core/findings/remedy.ts'
+import type { FailedPod } from '../../core/model/applications.ts'
+import type { Stop } from '../../core/remedies/stop.ts'
+import { shownWays } from '../../core/remedies/ways-out.ts'
+import { logCommand } from '../../core/rescue/log-command.ts'
+import { paragraphs, wrap } from './layout.ts'
 
 const STATUS = ['noderoll', 'status', '--file', 'SPEC', '--verbose']
 const PART_WIDTH = 'Changed:  '.length

@@ -1,7 +1,7 @@
-import { sayAvoided } from '../../core/marks/avoid.js'
-import { sayDownTime, sayPodFault } from '../../core/outages/application-lines.js'
-import type { RolloutReport } from '../../core/report/report.js'
-import type { Table } from './tables.js'
+import { sayAvoided } from '../../core/marks/avoid.ts'
+import { sayDownTime, sayPodFault } from '../../core/outages/application-lines.ts'
+import type { RolloutReport } from '../../core/report/report.ts'
+import type { Table } from './tables.ts'
 
 export function applicationTables({ applications }: RolloutReport): Table[] {
   if (applications === undefined) return []

@@ -1,13 +1,13 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { addKubeconfigOptions } from '../input/kubeconfig-target.js'
-import { type RolloutOptions, workflowIdOption } from '../input/options.js'
-import { addClusterArgument, type FileOption, readAnySubject } from '../input/spec-argument.js'
-import { connected } from '../session/connected.js'
-import { ownRollout } from '../session/own-rollout.js'
-import { shown } from '../session/shown-rollout.js'
-import { reportHtml } from './html.js'
-import { reportMarkdown } from './markdown.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { addKubeconfigOptions } from '../input/kubeconfig-target.ts'
+import { type RolloutOptions, workflowIdOption } from '../input/options.ts'
+import { addClusterArgument, type FileOption, readAnySubject } from '../input/spec-argument.ts'
+import { connected } from '../session/connected.ts'
+import { ownRollout } from '../session/own-rollout.ts'
+import { shown } from '../session/shown-rollout.ts'
+import { reportHtml } from './html.ts'
+import { reportMarkdown } from './markdown.ts'
 
 interface ReportOptions extends RolloutOptions, FileOption {
   readonly html?: true
@@ -28,7 +28,7 @@ export function addReport(program: Command): void {
       const cluster = typeof asked === 'string' ? asked : asked.cluster
       await connected(options, async (session) => {
         const { noderoll, client, output } = session
-        const { findRun } = await import('../../client/find-run.js')
+        const { findRun } = await import('../../client/find-run.ts')
         const isShort = options.runId !== undefined && !options.runId.includes('-')
         const { workflowId, runId } = isShort ? await findRun(client, cluster, options.runId ?? '') : options
         const rollout = runId

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { RolloutReport } from '../../core/report/report.js'
-import { printableJson } from '../../core/text/printable.js'
-import type { KnownSpec } from '../output/known-spec.js'
-import { reportHtml } from './html.js'
-import { reportMarkdown } from './markdown.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { RolloutReport } from '../../core/report/report.ts'
+import { printableJson } from '../../core/text/printable.ts'
+import type { KnownSpec } from '../output/known-spec.ts'
+import { reportHtml } from './html.ts'
+import { reportMarkdown } from './markdown.ts'
 
 type Format = (report: RolloutReport, spec: KnownSpec) => string
 

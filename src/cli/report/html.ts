@@ -1,12 +1,12 @@
-import type { RolloutReport } from '../../core/report/report.js'
-import { KnownSpec } from '../output/known-spec.js'
-import { applicationTables } from './application-tables.js'
-import { html, type Markup, tableMarkup } from './markup.js'
-import { nodeTables, packageTables } from './node-tables.js'
-import { type ReportedStop, reportedStop } from './stop.js'
-import { STYLE } from './style.js'
-import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
-import { overview, timeline, toneOf } from './timeline.js'
+import type { RolloutReport } from '../../core/report/report.ts'
+import { KnownSpec } from '../output/known-spec.ts'
+import { applicationTables } from './application-tables.ts'
+import { html, type Markup, tableMarkup } from './markup.ts'
+import { nodeTables, packageTables } from './node-tables.ts'
+import { type ReportedStop, reportedStop } from './stop.ts'
+import { STYLE } from './style.ts'
+import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.ts'
+import { overview, timeline, toneOf } from './timeline.ts'
 
 /** A longer table starts closed, so that the timeline stays near the top. */
 const MOST_OPEN_ROWS = 10

@@ -1,11 +1,11 @@
-import type { RolloutReport } from '../../core/report/report.js'
-import { inMarkdown } from '../../core/text/printable.js'
-import { KnownSpec } from '../output/known-spec.js'
-import { paragraphs } from '../output/layout.js'
-import { applicationTables } from './application-tables.js'
-import { nodeTables, packageTables } from './node-tables.js'
-import { type ReportedStop, reportedStop } from './stop.js'
-import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
+import type { RolloutReport } from '../../core/report/report.ts'
+import { inMarkdown } from '../../core/text/printable.ts'
+import { KnownSpec } from '../output/known-spec.ts'
+import { paragraphs } from '../output/layout.ts'
+import { applicationTables } from './application-tables.ts'
+import { nodeTables, packageTables } from './node-tables.ts'
+import { type ReportedStop, reportedStop } from './stop.ts'
+import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.ts'
 
 export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
   const lines = paragraphs(

@@ -1,5 +1,5 @@
-import { printableLine } from '../../core/text/printable.js'
-import type { Table } from './tables.js'
+import { printableLine } from '../../core/text/printable.ts'
+import type { Table } from './tables.ts'
 
 export interface Markup {
   readonly source: string

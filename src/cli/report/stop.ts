@@ -1,9 +1,9 @@
-import { remedyLines } from '../../core/findings/remedy.js'
-import { stopOf } from '../../core/remedies/stop.js'
-import { rescueFirst, shownWays } from '../../core/remedies/ways-out.js'
-import type { RolloutReport } from '../../core/report/report.js'
-import { printableLine } from '../../core/text/printable.js'
-import type { KnownSpec } from '../output/known-spec.js'
+import { remedyLines } from '../../core/findings/remedy.ts'
+import { stopOf } from '../../core/remedies/stop.ts'
+import { rescueFirst, shownWays } from '../../core/remedies/ways-out.ts'
+import type { RolloutReport } from '../../core/report/report.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import type { KnownSpec } from '../output/known-spec.ts'
 
 /** A stop as both kinds of report show it. Its texts are not escaped. */
 export interface ReportedStop {

@@ -1,19 +1,19 @@
-import type { AccountReason } from '../../core/account/account.js'
-import { sayAccount, sayAccountReason } from '../../core/account/say.js'
-import { sayChange } from '../../core/description/say.js'
-import { drainVerdictLines } from '../../core/remedies/of-drain.js'
+import type { AccountReason } from '../../core/account/account.ts'
+import { sayAccount, sayAccountReason } from '../../core/account/say.ts'
+import { sayChange } from '../../core/description/say.ts'
+import { drainVerdictLines } from '../../core/remedies/of-drain.ts'
 import {
   type Period,
   type ReportedNode,
   type ReportedStep,
   type RolloutReport,
   secondsOf,
-} from '../../core/report/report.js'
-import { counted } from '../../core/text/lists.js'
-import { repeats } from '../../core/text/sentences.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
-import type { KnownSpec } from '../output/known-spec.js'
-import { namesNodes } from './stop.js'
+} from '../../core/report/report.ts'
+import { counted } from '../../core/text/lists.ts'
+import { repeats } from '../../core/text/sentences.ts'
+import { sayTimeSpan } from '../../core/time/time-span.ts'
+import type { KnownSpec } from '../output/known-spec.ts'
+import { namesNodes } from './stop.ts'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {

@@ -1,4 +1,4 @@
-import type { Period } from '../../core/report/report.js'
+import type { Period } from '../../core/report/report.ts'
 
 /** One wait takes at most this share of the width that the work takes, and all waits together `ALL_WAITS`. */
 const ONE_WAIT = 0.06

@@ -1,4 +1,4 @@
-import { ACTIVITIES } from '../../core/monitoring/steps.js'
+import { ACTIVITIES } from '../../core/monitoring/steps.ts'
 import {
   type Period,
   type ReportedHold,
@@ -6,11 +6,11 @@ import {
   type ReportedStep,
   type RolloutReport,
   secondsOf,
-} from '../../core/report/report.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
-import { html, type Markup, tableMarkup } from './markup.js'
-import { sayLength, sayTime, stepTable, workSeconds } from './tables.js'
-import { type TimeAxis, timeAxis } from './time-axis.js'
+} from '../../core/report/report.ts'
+import { sayTimeSpan } from '../../core/time/time-span.ts'
+import { html, type Markup, tableMarkup } from './markup.ts'
+import { sayLength, sayTime, stepTable, workSeconds } from './tables.ts'
+import { type TimeAxis, timeAxis } from './time-axis.ts'
 
 /** The colour for each name of a step, without the grey ones. */
 const COLOURS: Readonly<Record<string, string>> = Object.fromEntries(

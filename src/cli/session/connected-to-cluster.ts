@@ -1,9 +1,9 @@
-import type { TargetRequest } from '../../client/check-request.js'
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { GlobalOptions } from '../input/options.js'
-import { readTarget, useDefaultSpecOf } from '../input/spec-file.js'
-import { DEFAULT_SPEC } from '../output/known-spec.js'
-import { connected, connectedToRead, type Session } from './connected.js'
+import type { TargetRequest } from '../../client/check-request.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { GlobalOptions } from '../input/options.ts'
+import { readTarget, useDefaultSpecOf } from '../input/spec-file.ts'
+import { DEFAULT_SPEC } from '../output/known-spec.ts'
+import { connected, connectedToRead, type Session } from './connected.ts'
 
 /**
  * For a command that needs only what the cluster stores, so it also works before the first `run`. A name means the

@@ -1,12 +1,12 @@
 import type { Client } from '@temporalio/client'
-import type { ConnectionSettings, Sources } from '../../client/connection-settings.js'
-import type { NoderollClient } from '../../client/noderoll-client.js'
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { Problem } from '../../core/model/problem.js'
-import { sayProblems } from '../../spec/say-problems.js'
-import type { GlobalOptions } from '../input/options.js'
-import type { Output } from '../output/output.js'
-import type { Configured, LocalSession } from './local-session.js'
+import type { ConnectionSettings, Sources } from '../../client/connection-settings.ts'
+import type { NoderollClient } from '../../client/noderoll-client.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { Problem } from '../../core/model/problem.ts'
+import { sayProblems } from '../../spec/say-problems.ts'
+import type { GlobalOptions } from '../input/options.ts'
+import type { Output } from '../output/output.ts'
+import type { Configured, LocalSession } from './local-session.ts'
 
 export interface Session {
   readonly noderoll: NoderollClient
@@ -28,7 +28,7 @@ export async function connected<T>(options: GlobalOptions, act: Act<T>): Promise
 export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
   if (await isLocal(options)) return connectedLocally(options, act)
   if (!(await lacksServer(options))) return connectedToWorkers(options, act)
-  const { withLocalSession } = await import('./local-session.js')
+  const { withLocalSession } = await import('./local-session.ts')
   return withLocalSession(
     { ...(await configure(options, 'own')), sources: sourcesOf(options), options, onlyReads: true, needsWorker: 'yes' },
     act,
@@ -36,15 +36,15 @@ export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): P
 }
 
 export async function lacksServer(options: GlobalOptions): Promise<boolean> {
-  return (await import('../../local/which-server.js')).hasNoServer(await settingsOf(options))
+  return (await import('../../local/which-server.ts')).hasNoServer(await settingsOf(options))
 }
 
 /** True if the command must bring its own worker. */
 export async function isLocal(options: GlobalOptions): Promise<boolean> {
   if (options.local) return true
   const [{ prefersLocalServer }, { stateFolder }] = await Promise.all([
-    import('../../local/which-server.js'),
-    import('../../local/state-folder.js'),
+    import('../../local/which-server.ts'),
+    import('../../local/state-folder.ts'),
   ])
   return prefersLocalServer(await settingsOf(options), stateFolder(process.env))
 }
@@ -55,7 +55,7 @@ export async function connectedLocally<T>(
   needsWorker: Configured['needsWorker'] = 'yes',
   meanwhile?: Configured['meanwhile'],
 ): Promise<T> {
-  const { withLocalSession } = await import('./local-session.js')
+  const { withLocalSession } = await import('./local-session.ts')
   return withLocalSession(
     { ...(await configure(options, 'own')), sources: sourcesOf(options), options, needsWorker, meanwhile },
     act,
@@ -74,8 +74,8 @@ export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>)
   // Load Temporal's SDK only for commands that need it. Otherwise `--help` would become slow.
   const [{ settings, output }, { connectClient }, { NoderollClient }] = await Promise.all([
     configure(options, 'standing'),
-    import('../../client/connect.js'),
-    import('../../client/noderoll-client.js'),
+    import('../../client/connect.ts'),
+    import('../../client/noderoll-client.ts'),
   ])
   const client = await connectClient(settings)
   try {
@@ -91,7 +91,7 @@ export async function configure(
   options: GlobalOptions,
   workers: 'own' | 'standing',
 ): Promise<Pick<Session, 'settings' | 'output'>> {
-  const output = (await import('../output/output.js')).createOutput(options.output, options.knownSpec)
+  const output = (await import('../output/output.ts')).createOutput(options.output, options.knownSpec)
   const settings = await settingsOf(options)
   // A command that brings its own server needs no environment. With one, it would look for another server.
   const { unusedFile, notes } = settings
@@ -102,7 +102,7 @@ export async function configure(
 }
 
 async function settingsOf(options: GlobalOptions): Promise<ConnectionSettings> {
-  const checked = (await import('../../client/connection-settings.js')).connectionSettings(sourcesOf(options))
+  const checked = (await import('../../client/connection-settings.ts')).connectionSettings(sourcesOf(options))
   if (!checked.ok) throw invalidSettings(checked.problems)
   return checked.value
 }

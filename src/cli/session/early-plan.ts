@@ -1,8 +1,8 @@
-import type { PlanReport } from '../../api/activities.js'
-import { readCluster } from '../../local/init/read-cluster.js'
-import type { CommandContext } from '../../local/own-rights.js'
-import { targetOf } from '../../local/own-rights.js'
-import type { RolloutRequest } from '../../spec/schema.js'
+import type { PlanReport } from '../../api/activities.ts'
+import { readCluster } from '../../local/init/read-cluster.ts'
+import type { CommandContext } from '../../local/own-rights.ts'
+import { targetOf } from '../../local/own-rights.ts'
+import type { RolloutRequest } from '../../spec/schema.ts'
 
 /** The plan that a command reads while its server starts. */
 export class EarlyPlan {
@@ -25,7 +25,7 @@ export class EarlyPlan {
 /** If a rollout holds the lock, the command may have to continue it, or to wait for it. */
 async function planOfFreeCluster(request: RolloutRequest, context: CommandContext): Promise<PlanReport | null> {
   const [{ planDirectly }, lease] = await Promise.all([
-    import('../../local/direct-reads.js'),
+    import('../../local/direct-reads.ts'),
     readCluster(targetOf(request).kubernetes, ({ records }, signal) => records.lease(signal)).catch(() => null),
   ])
   return lease?.value.holder === null ? planDirectly(request, { ...context, chain: async () => 'unknown' }) : null

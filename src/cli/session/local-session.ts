@@ -1,19 +1,19 @@
 import { join } from 'node:path'
 import type { Client } from '@temporalio/client'
-import { connectClient } from '../../client/connect.js'
-import type { ConnectionSettings, Sources } from '../../client/connection-settings.js'
-import { LocalClient } from '../../local/local-client.js'
-import type { CommandContext } from '../../local/own-rights.js'
-import { settingsFor, withSharedServer } from '../../local/shared-server.js'
-import { Signatures } from '../../local/signatures.js'
-import { makeStatePrivate, stateFolder } from '../../local/state-folder.js'
-import { temporalProgram } from '../../local/temporal-program.js'
-import { isTemporalConfigured } from '../../local/which-server.js'
-import { agrees } from '../input/agree.js'
-import type { GlobalOptions } from '../input/options.js'
-import { readSudoPassword } from '../input/sudo-password.js'
-import type { Output } from '../output/output.js'
-import { Interrupts } from './interrupts.js'
+import { connectClient } from '../../client/connect.ts'
+import type { ConnectionSettings, Sources } from '../../client/connection-settings.ts'
+import { LocalClient } from '../../local/local-client.ts'
+import type { CommandContext } from '../../local/own-rights.ts'
+import { settingsFor, withSharedServer } from '../../local/shared-server.ts'
+import { Signatures } from '../../local/signatures.ts'
+import { makeStatePrivate, stateFolder } from '../../local/state-folder.ts'
+import { temporalProgram } from '../../local/temporal-program.ts'
+import { isTemporalConfigured } from '../../local/which-server.ts'
+import { agrees } from '../input/agree.ts'
+import type { GlobalOptions } from '../input/options.ts'
+import { readSudoPassword } from '../input/sudo-password.ts'
+import type { Output } from '../output/output.ts'
+import { Interrupts } from './interrupts.ts'
 
 export interface LocalSession {
   readonly noderoll: LocalClient
@@ -59,7 +59,7 @@ export async function withLocalSession<T>(
   const meanwhile = (): void => {
     configured.meanwhile?.({ settings: configured.settings, sources, sudoPassword, note })
     // The first use of the worker imports it again, and reports an error.
-    if (configured.needsWorker === 'yes') import('../../local/own-workers.js').catch(() => undefined)
+    if (configured.needsWorker === 'yes') import('../../local/own-workers.ts').catch(() => undefined)
   }
   return withSharedServer({ folder: serverFolder, program, note, meanwhile }, (server) =>
     connectTo(settingsFor(server, configured.settings)),

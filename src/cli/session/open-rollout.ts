@@ -1,13 +1,13 @@
-import type { ClusterStatus } from '../../api/activities.js'
-import { firstRequest, WORKFLOW } from '../../client/running-rollouts.js'
-import { callTemporal } from '../../client/temporal-error.js'
-import { sayCommand } from '../../core/findings/reader.js'
-import { parseHolder } from '../../core/model/holder.js'
-import type { Progress } from '../../core/model/progress.js'
-import { isInterrupted } from '../../local/interrupted.js'
-import { isOwnQueue } from '../../local/own-queue.js'
-import { continueCommand } from '../output/continue-command.js'
-import type { Session } from './connected.js'
+import type { ClusterStatus } from '../../api/activities.ts'
+import { firstRequest, WORKFLOW } from '../../client/running-rollouts.ts'
+import { callTemporal } from '../../client/temporal-error.ts'
+import { sayCommand } from '../../core/findings/reader.ts'
+import { parseHolder } from '../../core/model/holder.ts'
+import type { Progress } from '../../core/model/progress.ts'
+import { isInterrupted } from '../../local/interrupted.ts'
+import { isOwnQueue } from '../../local/own-queue.ts'
+import { continueCommand } from '../output/continue-command.ts'
+import type { Session } from './connected.ts'
 
 const DEADLINE_MS = 10_000
 
@@ -32,9 +32,9 @@ export function interruptionOf({ client }: Session, workflowId: string): Promise
     if (closeTime !== undefined || !(await isInterrupted(client, taskQueue))) return null
     const change = typeof memo?.change === 'string' ? memo.change : null
     if (!isOwnQueue(taskQueue)) return { command: 'noderoll worker', change }
-    const drain = (await import('../../local/local-client.js')).drainCommandIn(memo)
+    const drain = (await import('../../local/local-client.ts')).drainCommandIn(memo)
     if (drain) return { command: sayCommand(drain), change }
-    const { parseRollout } = await import('../../spec/parse.js')
+    const { parseRollout } = await import('../../spec/parse.ts')
     const spec = parseRollout(await firstRequest(client, workflowId))
     return {
       command: continueCommand(memo?.specPath, spec.ok ? spec.value.job?.task : undefined, process.cwd()),

@@ -1,7 +1,7 @@
-import type { TargetRequest } from '../../client/check-request.js'
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { RolloutHandle } from '../../client/rollout-handle.js'
-import type { Session } from './connected.js'
+import type { TargetRequest } from '../../client/check-request.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { RolloutHandle } from '../../client/rollout-handle.ts'
+import type { Session } from './connected.ts'
 
 /** Finds the rollout of a cluster. Throws if a spec or a kubeconfig means another cluster with the same name. */
 export async function ownRollout(
@@ -13,8 +13,8 @@ export async function ownRollout(
   const rollout = await session.noderoll.findRollout(cluster, workflowId)
   if (typeof asked === 'string' || workflowId !== undefined) return rollout
   const [{ firstRequest }, { serverOf }] = await Promise.all([
-    import('../../client/running-rollouts.js'),
-    import('../../local/cluster-of-drain.js'),
+    import('../../client/running-rollouts.ts'),
+    import('../../local/cluster-of-drain.ts'),
   ])
   // The command itself reports a rollout that does not exist.
   const request = await firstRequest(session.client, rollout.workflowId).catch(() => null)

@@ -1,4 +1,4 @@
-import { isEnded, type Progress } from '../../core/model/progress.js'
+import { isEnded, type Progress } from '../../core/model/progress.ts'
 
 export const POLL_MS = 1_000
 const LONGEST_PAUSE_MS = 15_000

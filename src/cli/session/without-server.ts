@@ -1,13 +1,13 @@
-import type { ReadContext } from '../../local/direct-reads.js'
-import { hasDatabase, stateFolder } from '../../local/state-folder.js'
-import { isTemporalConfigured } from '../../local/which-server.js'
-import type { GlobalOptions } from '../input/options.js'
-import { readSudoPassword } from '../input/sudo-password.js'
-import type { Output } from '../output/output.js'
-import { configure, isLocal, lacksServer, sourcesOf } from './connected.js'
+import type { ReadContext } from '../../local/direct-reads.ts'
+import { hasDatabase, stateFolder } from '../../local/state-folder.ts'
+import { isTemporalConfigured } from '../../local/which-server.ts'
+import type { GlobalOptions } from '../input/options.ts'
+import { readSudoPassword } from '../input/sudo-password.ts'
+import type { Output } from '../output/output.ts'
+import { configure, isLocal, lacksServer, sourcesOf } from './connected.ts'
 
 export type DirectAnswer = (
-  reads: typeof import('../../local/direct-reads.js'),
+  reads: typeof import('../../local/direct-reads.ts'),
   context: ReadContext,
   output: Output,
 ) => Promise<void>
@@ -19,7 +19,7 @@ export type DirectAnswer = (
 export async function answeredWithoutServer(options: GlobalOptions, answer: DirectAnswer): Promise<boolean> {
   if (!(await lacksServer(options)) && !(await isLocal(options))) return false
   const [reads, { settings, output }] = await Promise.all([
-    import('../../local/direct-reads.js'),
+    import('../../local/direct-reads.ts'),
     configure(options, 'own'),
   ])
   const mayKnowHolder = isTemporalConfigured(settings) || hasDatabase(stateFolder(process.env))

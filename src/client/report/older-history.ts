@@ -1,12 +1,12 @@
 // The only code that knows what older generations have left in Temporal.
 
-import type { PlannedGroup, PlanReport } from '../../api/activities.js'
-import type { RolloutResult } from '../../api/results.js'
-import type { Finding, FindingLevel } from '../../core/findings/finding.js'
-import type { ActionKind, ChangeDescription } from '../../core/model/description.js'
-import { groupBy } from '../../core/model/group-by.js'
-import { withDoubts, withSpecOption, withWorkflows } from '../../core/remedies/stored-sentences.js'
-import type { RecordedStep } from '../../core/report/report.js'
+import type { PlannedGroup, PlanReport } from '../../api/activities.ts'
+import type { RolloutResult } from '../../api/results.ts'
+import type { Finding, FindingLevel } from '../../core/findings/finding.ts'
+import type { ActionKind, ChangeDescription } from '../../core/model/description.ts'
+import { groupBy } from '../../core/model/group-by.ts'
+import { withDoubts, withSpecOption, withWorkflows } from '../../core/remedies/stored-sentences.ts'
+import type { RecordedStep } from '../../core/report/report.ts'
 
 const ACTIVITY_NAMES: Readonly<Record<string, string>> = {
   checkTask: 'checkSettings',

@@ -1,8 +1,8 @@
-import { type ObjectGate, resourceOf } from '../model/gate.js'
-import type { Problem } from '../model/problem.js'
-import type { Target } from '../model/spec.js'
-import { isSameAddress } from './address.js'
-import type { NamedEndpoints } from './endpoints.js'
+import { type ObjectGate, resourceOf } from '../model/gate.ts'
+import type { Problem } from '../model/problem.ts'
+import type { Target } from '../model/spec.ts'
+import { isSameAddress } from './address.ts'
+import type { NamedEndpoints } from './endpoints.ts'
 
 /** Files, addresses and Azure subscriptions that a spec may use, from the worker's access file (docs/operating.md). */
 export interface Access {

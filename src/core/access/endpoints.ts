@@ -1,4 +1,4 @@
-import type { Problem } from '../model/problem.js'
+import type { Problem } from '../model/problem.ts'
 
 /** Where the worker reads a secret: from a file, or from an environment variable. */
 export interface SecretSource {

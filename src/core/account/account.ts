@@ -1,4 +1,4 @@
-import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.js'
+import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.ts'
 
 /** Each node of a cluster is in one of four groups, so their counts add up to `total`. */
 export interface NodeAccount {

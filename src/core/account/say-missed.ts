@@ -1,7 +1,7 @@
-import { EXCLUDE_KEY } from '../goals/selection.js'
-import type { DrainAccount } from '../model/node-drain.js'
-import { sayNames } from '../text/lists.js'
-import type { NodeAccount } from './account.js'
+import { EXCLUDE_KEY } from '../goals/selection.ts'
+import type { DrainAccount } from '../model/node-drain.ts'
+import { sayNames } from '../text/lists.ts'
+import type { NodeAccount } from './account.ts'
 
 /** Says why a job is not complete, and what to do. */
 export function sayMissed(account: NodeAccount | undefined): string {

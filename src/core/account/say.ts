@@ -1,5 +1,5 @@
-import { counted, sayNames } from '../text/lists.js'
-import type { AccountReason, NodeAccount } from './account.js'
+import { counted, sayNames } from '../text/lists.ts'
+import type { AccountReason, NodeAccount } from './account.ts'
 
 const WORDS = { changed: 'changed', current: 'current', outOfDate: 'out of date', notChecked: 'not included' } as const
 

@@ -1,7 +1,7 @@
-import { attention, type Finding, warning, withRemedies } from '../findings/finding.js'
-import { isOutOfDate, type Member, nameOf } from '../model/member.js'
-import { hasHalfOfCpus, isMuchSmaller, saySize } from '../offer/reported-size.js'
-import { sayNames } from '../text/lists.js'
+import { attention, type Finding, warning, withRemedies } from '../findings/finding.ts'
+import { isOutOfDate, type Member, nameOf } from '../model/member.ts'
+import { hasHalfOfCpus, isMuchSmaller, saySize } from '../offer/reported-size.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** Keeps the command short. The next plan names the other nodes. */
 const MOST_IN_COMMAND = 20

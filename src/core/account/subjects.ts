@@ -1,5 +1,5 @@
-import type { Member } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
+import type { Member } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
 
 /** A VM, or all roles of a host. */
 export interface Subject {

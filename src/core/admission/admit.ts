@@ -1,10 +1,10 @@
-import { sayNames } from '../text/lists.js'
-import { untilApproved } from './approval.js'
-import { untilGatesPass } from './gate.js'
-import { untilObjectsPass, untilSoakMayCount } from './object-gate.js'
-import { type Admission, type AdmissionFacts, type AdmissionRule, type Intent, YES } from './rule.js'
-import { whileSoaking } from './soak.js'
-import { outsideWindows } from './window.js'
+import { sayNames } from '../text/lists.ts'
+import { untilApproved } from './approval.ts'
+import { untilGatesPass } from './gate.ts'
+import { untilObjectsPass, untilSoakMayCount } from './object-gate.ts'
+import { type Admission, type AdmissionFacts, type AdmissionRule, type Intent, YES } from './rule.ts'
+import { whileSoaking } from './soak.ts'
+import { outsideWindows } from './window.ts'
 
 const afterFailure: AdmissionRule = ({ failed }) =>
   failed.length === 0 ? YES : { kind: 'stop', why: `${sayNames(failed)} failed` }

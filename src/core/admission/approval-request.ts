@@ -1,8 +1,8 @@
-import type { Hold } from '../model/hold.js'
-import type { PassedSoak, SteeringState } from '../model/steering-state.js'
-import { positionIn } from '../steering/stages.js'
-import { counted, sayNames } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
+import type { Hold } from '../model/hold.ts'
+import type { PassedSoak, SteeringState } from '../model/steering-state.ts'
+import { positionIn } from '../steering/stages.ts'
+import { counted, sayNames } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
 
 /** Tells the approver what comes next, and what the stage before it has shown. */
 export function approvalRequest(state: SteeringState, pool: string): Pick<Hold, 'warning' | 'details'> {

@@ -1,8 +1,8 @@
-import { sayMoment } from '../model/hold.js'
-import type { Approval, SteeringState } from '../model/steering-state.js'
-import { currentStage, lastApprovalOf, positionIn, sayStage, stagesOf, withPosition } from '../steering/stages.js'
-import { MOST_NAMES } from '../text/lists.js'
-import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+import { sayMoment } from '../model/hold.ts'
+import type { Approval, SteeringState } from '../model/steering-state.ts'
+import { currentStage, lastApprovalOf, positionIn, sayStage, stagesOf, withPosition } from '../steering/stages.ts'
+import { MOST_NAMES } from '../text/lists.ts'
+import { type AdmissionRule, type SteeringFacts, YES } from './rule.ts'
 
 const LONGEST_NAME = 200
 

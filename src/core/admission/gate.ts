@@ -1,8 +1,8 @@
-import type { Gate, MetricGate } from '../model/gate.js'
-import type { GateReading } from '../model/steering-state.js'
-import { asForeign } from '../text/commands-in-text.js'
-import { sayReasons } from '../text/lists.js'
-import { type Admission, type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
+import type { Gate, MetricGate } from '../model/gate.ts'
+import type { GateReading } from '../model/steering-state.ts'
+import { asForeign } from '../text/commands-in-text.ts'
+import { sayReasons } from '../text/lists.ts'
+import { type Admission, type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.ts'
 
 interface Series {
   readonly labels: Readonly<Record<string, string>>

@@ -1,11 +1,11 @@
-import type { ObjectGate } from '../model/gate.js'
-import type { GateReading, SteeringState } from '../model/steering-state.js'
-import { readingOf, settledAtMs, watchOf } from '../steering/object-watch.js'
-import { sayStage } from '../steering/stages.js'
-import { sayReasons } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { heldByGates } from './gate.js'
-import { type Admission, type AdmissionRule, type Intent, type SteeringFacts, YES } from './rule.js'
+import type { ObjectGate } from '../model/gate.ts'
+import type { GateReading, SteeringState } from '../model/steering-state.ts'
+import { readingOf, settledAtMs, watchOf } from '../steering/object-watch.ts'
+import { sayStage } from '../steering/stages.ts'
+import { sayReasons } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { heldByGates } from './gate.ts'
+import { type Admission, type AdmissionRule, type Intent, type SteeringFacts, YES } from './rule.ts'
 
 /**
  * Returns the gates that can hold the rollout now. A bad change can keep a gate false until it is repaired or undone.

@@ -1,8 +1,8 @@
-import type { ObjectGate } from '../model/gate.js'
-import type { HoldKind } from '../model/hold.js'
-import type { Progress } from '../model/progress.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { SteeringState } from '../model/steering-state.js'
+import type { ObjectGate } from '../model/gate.ts'
+import type { HoldKind } from '../model/hold.ts'
+import type { Progress } from '../model/progress.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { SteeringState } from '../model/steering-state.ts'
 
 /**
  * What a node wants to do. A node that returns to service never asks.

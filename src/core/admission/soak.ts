@@ -1,10 +1,10 @@
-import type { BatchNode } from '../model/batch.js'
-import { DRAIN_POOL } from '../model/node-drain.js'
-import type { GateReading, Harm, Observed, Soak, SteeringState } from '../model/steering-state.js'
-import { sayStage } from '../steering/stages.js'
-import { sayReasons } from '../text/lists.js'
-import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
-import { outsideWindows } from './window.js'
+import type { BatchNode } from '../model/batch.ts'
+import { DRAIN_POOL } from '../model/node-drain.ts'
+import type { GateReading, Harm, Observed, Soak, SteeringState } from '../model/steering-state.ts'
+import { sayStage } from '../steering/stages.ts'
+import { sayReasons } from '../text/lists.ts'
+import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.ts'
+import { outsideWindows } from './window.ts'
 
 /** One check of the changed nodes and their workloads. */
 export interface SoakReport {

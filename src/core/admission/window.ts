@@ -1,9 +1,9 @@
-import { USUAL_NODE_SECONDS } from '../choice/node-times.js'
-import { type Finding, refusal, sayFinding } from '../findings/finding.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { Calendar, Span, SteeringState } from '../model/steering-state.js'
-import { currentStage } from '../steering/stages.js'
-import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+import { USUAL_NODE_SECONDS } from '../choice/node-times.ts'
+import { type Finding, refusal, sayFinding } from '../findings/finding.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { Calendar, Span, SteeringState } from '../model/steering-state.ts'
+import { currentStage } from '../steering/stages.ts'
+import { type AdmissionRule, type SteeringFacts, YES } from './rule.ts'
 
 /** How far a calendar looks ahead. */
 export const CALENDAR_DAYS = 180

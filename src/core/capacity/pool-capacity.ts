@@ -1,7 +1,7 @@
-import type { Member } from '../model/member.js'
-import type { PodRecord, Resources } from '../model/pods.js'
-import { takesRoom } from '../workloads/pod-lookup.js'
-import { allocatableAfter, type Resize, sumOf } from './resize.js'
+import type { Member } from '../model/member.ts'
+import type { PodRecord, Resources } from '../model/pods.ts'
+import { takesRoom } from '../workloads/pod-lookup.ts'
+import { allocatableAfter, type Resize, sumOf } from './resize.ts'
 
 /** The sums of a pool that gets another size. `before` and `after` are allocatable amounts; `after` is an estimate. */
 export interface PoolCapacity {

@@ -1,6 +1,6 @@
-import type { Size } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Resources } from '../model/pods.js'
+import type { Size } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Resources } from '../model/pods.ts'
 
 export const RESOURCES: readonly (keyof Resources)[] = ['cpu', 'memoryMiB']
 

@@ -1,9 +1,9 @@
-import { attention, type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
-import { risky } from '../findings/remedy.js'
-import { groupBy } from '../model/group-by.js'
-import type { Size } from '../model/machine.js'
-import { bounded, counted, sayNames } from '../text/lists.js'
-import { type Resize, shrinks } from './resize.js'
+import { attention, type Finding, refusal, warning, withRemedies } from '../findings/finding.ts'
+import { risky } from '../findings/remedy.ts'
+import { groupBy } from '../model/group-by.ts'
+import type { Size } from '../model/machine.ts'
+import { bounded, counted, sayNames } from '../text/lists.ts'
+import { type Resize, shrinks } from './resize.ts'
 
 /** With less, the unit is probably wrong. */
 const LEAST_MEMORY_MIB = 512

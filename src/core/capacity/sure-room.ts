@@ -1,7 +1,7 @@
-import type { PodRecord, Resources } from '../model/pods.js'
-import { freeDevices, less, mayFit, ROUNDING, type Room, requestsOf } from '../workloads/room.js'
-import { candidatesAmong } from './candidates.js'
-import { RESOURCES } from './resize.js'
+import type { PodRecord, Resources } from '../model/pods.ts'
+import { freeDevices, less, mayFit, ROUNDING, type Room, requestsOf } from '../workloads/room.ts'
+import { candidatesAmong } from './candidates.ts'
+import { RESOURCES } from './resize.ts'
 
 /**
  * Returns a test of whether one of these pods finds room, wherever the scheduler puts the others first. To keep it out,

@@ -1,11 +1,11 @@
-import { isLeft, isOutOfService, reachedBy, reachOf } from '../cluster/reach.js'
-import { type Acceptance, type Change, union } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import { type Member, nameOf } from '../model/member.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import type { Loss } from '../offer/losses.js'
-import { brokenByChange } from '../rescue/noted-pods.js'
-import { MOST_NAMES } from '../text/lists.js'
+import { isLeft, isOutOfService, reachedBy, reachOf } from '../cluster/reach.ts'
+import { type Acceptance, type Change, union } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import type { Loss } from '../offer/losses.ts'
+import { brokenByChange } from '../rescue/noted-pods.ts'
+import { MOST_NAMES } from '../text/lists.ts'
 
 /** An acceptance is part of the ConfigMap, so a change keeps only its latest ones. */
 const MOST_ACCEPTANCES = MOST_NAMES / 10

@@ -1,13 +1,13 @@
 // An acceptance belongs to one change. But a machine that is down stays accepted in all changes, until it is Ready.
 
-import { isDown, isOutOfService } from '../cluster/reach.js'
-import type { GoalFacts } from '../goals/goal.js'
-import { type Change, union } from '../model/change.js'
-import { keyOf, keysOf, type MachineKey } from '../model/machine-key.js'
-import { isNamedIn, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
-import type { ClusterRecord } from '../model/record.js'
-import type { JobSpec } from '../model/spec.js'
-import { isOwn } from './events.js'
+import { isDown, isOutOfService } from '../cluster/reach.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import { type Change, union } from '../model/change.ts'
+import { keyOf, keysOf, type MachineKey } from '../model/machine-key.ts'
+import { isNamedIn, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import type { JobSpec } from '../model/spec.ts'
+import { isOwn } from './events.ts'
 
 /** The keys of deleted machines stay, because a spec need not list all machines. */
 const MOST_DEAD = 1_000

@@ -1,12 +1,12 @@
-import { reachedBy } from '../cluster/reach.js'
-import type { Change } from '../model/change.js'
-import type { ChangedHost } from '../model/changed-host.js'
-import type { ChangedNode } from '../model/last-stop.js'
-import { keyOf } from '../model/machine-key.js'
-import { nameOf, type PooledMachine } from '../model/member.js'
-import { NO_SETTINGS } from '../model/pool.js'
-import { settingDifferences } from '../pools/differences.js'
-import { byMachine } from './earlier-settings.js'
+import { reachedBy } from '../cluster/reach.ts'
+import type { Change } from '../model/change.ts'
+import type { ChangedHost } from '../model/changed-host.ts'
+import type { ChangedNode } from '../model/last-stop.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { nameOf, type PooledMachine } from '../model/member.ts'
+import { NO_SETTINGS } from '../model/pool.ts'
+import { settingDifferences } from '../pools/differences.ts'
+import { byMachine } from './earlier-settings.ts'
 
 const MOST_NODES = 5
 const NAMED_PACKAGES = 2

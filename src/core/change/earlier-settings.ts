@@ -1,9 +1,9 @@
 // A change notes what it takes from each machine, so that its undo gives back exactly that.
 
-import type { BatchNode } from '../model/batch.js'
-import type { MachineKey } from '../model/machine-key.js'
-import { type EarlierSettings, NO_SETTINGS, type PoolSettings, type SettingsChange } from '../model/pool.js'
-import { recordedGroups } from '../pools/affinity-groups.js'
+import type { BatchNode } from '../model/batch.ts'
+import type { MachineKey } from '../model/machine-key.ts'
+import { type EarlierSettings, NO_SETTINGS, type PoolSettings, type SettingsChange } from '../model/pool.ts'
+import { recordedGroups } from '../pools/affinity-groups.ts'
 
 /** Returns the settings that a machine loses if it gets `wants`. Null if it loses none. */
 export function settingsLost({ was, wants }: Pick<BatchNode, 'was' | 'wants'>): PoolSettings | null {

@@ -1,16 +1,16 @@
 // Failures last, but progress expires. Otherwise, last month's work would count for today's "done".
 
-import { isDown, isOutOfService, reachedBy } from '../cluster/reach.js'
-import type { GoalFacts } from '../goals/goal.js'
-import { type Change, union } from '../model/change.js'
-import { keyOf, keysOf, type MachineKey } from '../model/machine-key.js'
-import { bootIdOf, nameOf, type PooledMachine } from '../model/member.js'
-import { addedMachines } from '../model/record.js'
-import type { JobSpec } from '../model/spec.js'
-import { isBegun, progressOf } from '../model/task-progress.js'
-import { changeAfter } from './lifecycle.js'
-import { isSameWork } from './named-jobs.js'
-import { isOld, lastProgressOf, lastWorkOf } from './progress-age.js'
+import { isDown, isOutOfService, reachedBy } from '../cluster/reach.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import { type Change, union } from '../model/change.ts'
+import { keyOf, keysOf, type MachineKey } from '../model/machine-key.ts'
+import { bootIdOf, nameOf, type PooledMachine } from '../model/member.ts'
+import { addedMachines } from '../model/record.ts'
+import type { JobSpec } from '../model/spec.ts'
+import { isBegun, progressOf } from '../model/task-progress.ts'
+import { changeAfter } from './lifecycle.ts'
+import { isSameWork } from './named-jobs.ts'
+import { isOld, lastProgressOf, lastWorkOf } from './progress-age.ts'
 
 type Facts = Pick<GoalFacts<PooledMachine>, 'changes' | 'members' | 'record' | 'nowMs'>
 

@@ -1,17 +1,17 @@
 // Version 0.3.0 did not store whether its last change was finished. An open change from that time is a guess. A guess
 // serves only a retry or an undo of the same settings: no other change may return to its old settings.
 
-import { hasTraces, reachedBy } from '../cluster/reach.js'
-import { isSame } from '../goals/last-change.js'
-import { type Change, hasWayBack } from '../model/change.js'
-import type { Machine } from '../model/machine.js'
-import { keyOf } from '../model/machine-key.js'
-import { isMarked } from '../model/marks.js'
-import { nameOf, type PooledMachine } from '../model/member.js'
-import type { PoolSettings, SettingsChange } from '../model/pool.js'
-import type { ClusterRecord, LastChange } from '../model/record.js'
-import { settingDifferences } from '../pools/differences.js'
-import { withLater } from './earlier-settings.js'
+import { hasTraces, reachedBy } from '../cluster/reach.ts'
+import { isSame } from '../goals/last-change.ts'
+import { type Change, hasWayBack } from '../model/change.ts'
+import type { Machine } from '../model/machine.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { isMarked } from '../model/marks.ts'
+import { nameOf, type PooledMachine } from '../model/member.ts'
+import type { PoolSettings, SettingsChange } from '../model/pool.ts'
+import type { ClusterRecord, LastChange } from '../model/record.ts'
+import { settingDifferences } from '../pools/differences.ts'
+import { withLater } from './earlier-settings.ts'
 
 /** The last change counts as open if a machine of the pool still has the settings from before it. */
 export function guessedChange(

@@ -1,12 +1,12 @@
-import { hasRebooted, reachOf } from '../cluster/reach.js'
-import { type Change, type ChangeKind, changeIn, newChange, union } from '../model/change.js'
-import { isSameRollout } from '../model/holder.js'
-import type { Machine } from '../model/machine.js'
-import { keyOf, keysOf } from '../model/machine-key.js'
-import { isMarked } from '../model/marks.js'
-import type { PooledMachine } from '../model/member.js'
-import { addedMachines, type ClusterRecord } from '../model/record.js'
-import { guessedChange, withGuessContained, withWaysBack } from './guess.js'
+import { hasRebooted, reachOf } from '../cluster/reach.ts'
+import { type Change, type ChangeKind, changeIn, newChange, union } from '../model/change.ts'
+import { isSameRollout } from '../model/holder.ts'
+import type { Machine } from '../model/machine.ts'
+import { keyOf, keysOf } from '../model/machine-key.ts'
+import { isMarked } from '../model/marks.ts'
+import type { PooledMachine } from '../model/member.ts'
+import { addedMachines, type ClusterRecord } from '../model/record.ts'
+import { guessedChange, withGuessContained, withWaysBack } from './guess.ts'
 
 /** Returns the open changes. Releases had none, so this also reads what they stored in `lastChange`, `reboot` and `unverified`. */
 export function changesOf(record: ClusterRecord, members: readonly PooledMachine[], nowMs: number): readonly Change[] {

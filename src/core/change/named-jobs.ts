@@ -1,9 +1,9 @@
 // A reboot or a task for named nodes is a change of its own. So it works beside an open change, and does not edit it.
 
-import type { Change } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import type { Job } from '../model/spec.js'
-import { isBegun } from '../model/task-progress.js'
+import type { Change } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { Job } from '../model/spec.ts'
+import { isBegun } from '../model/task-progress.ts'
 
 /** A replacement is never such a job, because its new machine gets the model of an open change. */
 export function isForNamedNodes({ isNamed, hasBegun, nodes, task, reboot }: Job = {}): boolean {

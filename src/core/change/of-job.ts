@@ -1,13 +1,13 @@
-import { isOutOfService } from '../cluster/reach.js'
-import type { GoalFacts } from '../goals/goal.js'
-import { type Change, FIRST_STAGE } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import { isNamedIn, type PooledMachine } from '../model/member.js'
-import { isRolled, type Job, type JobSpec } from '../model/spec.js'
-import { isOwn } from './events.js'
-import { dueAgain, withoutOldProgress } from './expiry.js'
-import { merged } from './lifecycle.js'
-import { concernsNamedJob, isForNamedNodes, isSameWork, namesKeyOf } from './named-jobs.js'
+import { isOutOfService } from '../cluster/reach.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import { type Change, FIRST_STAGE } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { isNamedIn, type PooledMachine } from '../model/member.ts'
+import { isRolled, type Job, type JobSpec } from '../model/spec.ts'
+import { isOwn } from './events.ts'
+import { dueAgain, withoutOldProgress } from './expiry.ts'
+import { merged } from './lifecycle.ts'
+import { concernsNamedJob, isForNamedNodes, isSameWork, namesKeyOf } from './named-jobs.ts'
 
 type Facts = Pick<GoalFacts<PooledMachine>, 'changes' | 'members' | 'record' | 'nowMs'>
 

@@ -1,15 +1,15 @@
 // A node can get a second turn, with corrected settings or after its progress has expired. If its present state were
 // the measure, the damage from its first turn would count as old, and the change would reach further nodes.
 
-import type { Batch } from '../model/batch.js'
-import type { Change } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import type { Member } from '../model/member.js'
-import type { HostOffer, Offer, VerifiedOffer } from '../model/offer.js'
-import { isOfCondition } from '../offer/faults.js'
-import { hostOfferWith } from '../offer/host-offer.js'
-import { acceptedLosses } from './acceptance.js'
-import { laterFaults, type Watched, watchedNodes } from './later-faults.js'
+import type { Batch } from '../model/batch.ts'
+import type { Change } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { Member } from '../model/member.ts'
+import type { HostOffer, Offer, VerifiedOffer } from '../model/offer.ts'
+import { isOfCondition } from '../offer/faults.ts'
+import { hostOfferWith } from '../offer/host-offer.ts'
+import { acceptedLosses } from './acceptance.ts'
+import { laterFaults, type Watched, watchedNodes } from './later-faults.ts'
 
 /** An undo owes nothing, because it must get past the damage. */
 export function withOwedOffers(batch: Batch, changes: readonly Change[], members: readonly Member[]): Batch {

@@ -1,9 +1,9 @@
-import type { GoalFacts } from '../goals/goal.js'
-import { goalOf } from '../goals/table.js'
-import type { Change } from '../model/change.js'
-import { union } from '../model/change.js'
-import type { RolloutSpec } from '../model/spec.js'
-import { withOpened } from './opening.js'
+import type { GoalFacts } from '../goals/goal.ts'
+import { goalOf } from '../goals/table.ts'
+import type { Change } from '../model/change.ts'
+import { union } from '../model/change.ts'
+import type { RolloutSpec } from '../model/spec.ts'
+import { withOpened } from './opening.ts'
 
 /** Stands for the rollout that a plan describes. */
 const PLANNER = 'plan'

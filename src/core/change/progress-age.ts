@@ -1,5 +1,5 @@
 // The age of a change counts from the last machine that it has reached. A retry that gets no further renews nothing.
-import type { Change } from '../model/change.js'
+import type { Change } from '../model/change.ts'
 
 /** Shorter than a week, so that a weekly job begins anew. */
 const PROGRESS_MS = 6 * 24 * 3_600_000

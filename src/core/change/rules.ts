@@ -1,10 +1,10 @@
-import { type Finding, refusal, withRemedies } from '../findings/finding.js'
-import type { Change } from '../model/change.js'
-import { type Gate, isObjectGate } from '../model/gate.js'
-import { isRolled, type JobSpec, type RolloutSpec } from '../model/spec.js'
-import { NO_STEERING, type SteeringPolicy } from '../model/steering-policy.js'
-import { stagesOf } from '../steering/stages.js'
-import { sayNames } from '../text/lists.js'
+import { type Finding, refusal, withRemedies } from '../findings/finding.ts'
+import type { Change } from '../model/change.ts'
+import { type Gate, isObjectGate } from '../model/gate.ts'
+import { isRolled, type JobSpec, type RolloutSpec } from '../model/spec.ts'
+import { NO_STEERING, type SteeringPolicy } from '../model/steering-policy.ts'
+import { stagesOf } from '../steering/stages.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** Returns the rules that a change stores: those of the spec, with only the stages of its own pool. */
 export function rulesOfPool(steering: SteeringPolicy | undefined, pool: string): SteeringPolicy | null {

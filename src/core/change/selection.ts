@@ -1,12 +1,12 @@
-import { isOutOfService, reachedBy, reachOf } from '../cluster/reach.js'
-import { type Change, sayKind } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import type { Member } from '../model/member.js'
-import { isOutOfDate } from '../model/member.js'
-import { addedMachines, type ClusterRecord } from '../model/record.js'
-import { isIncluded, type JobSpec } from '../model/spec.js'
-import { isHalfChanged } from '../model/task-progress.js'
-import { lastTurnsOf } from './expiry.js'
+import { isOutOfService, reachedBy, reachOf } from '../cluster/reach.ts'
+import { type Change, sayKind } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { Member } from '../model/member.ts'
+import { isOutOfDate } from '../model/member.ts'
+import { addedMachines, type ClusterRecord } from '../model/record.ts'
+import { isIncluded, type JobSpec } from '../model/spec.ts'
+import { isHalfChanged } from '../model/task-progress.ts'
+import { lastTurnsOf } from './expiry.ts'
 
 /**
  * Shows on each member what its open change knows about it. A rollout that settles a change selects only the machines

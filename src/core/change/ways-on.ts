@@ -1,6 +1,6 @@
-import type { Remedy } from '../findings/remedy.js'
-import { type Change, hasWayBack } from '../model/change.js'
-import { acceptRemedy, UNDO } from '../remedies/for-changes.js'
+import type { Remedy } from '../findings/remedy.ts'
+import { type Change, hasWayBack } from '../model/change.ts'
+import { acceptRemedy, UNDO } from '../remedies/for-changes.ts'
 
 /** Returns how the operator can end an open change that refuses another rollout. */
 export function waysToEnd(change: Change, cluster: string | null): Remedy[] {

@@ -1,5 +1,5 @@
-import { type Effect, type EffectCode, entryOf } from '../findings/effects.js'
-import type { CheckCode, Found } from './report.js'
+import { type Effect, type EffectCode, entryOf } from '../findings/effects.ts'
+import type { CheckCode, Found } from './report.ts'
 
 type Shared = Effect<EffectCode & CheckCode>
 

@@ -1,6 +1,6 @@
-import { isOpenToPods, type NodeRecord } from '../model/node.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { belongsToNode } from '../workloads/room.js'
+import { isOpenToPods, type NodeRecord } from '../model/node.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { belongsToNode } from '../workloads/room.ts'
 
 /** Such a node has no machine to maintain. Fargate creates one for each pod. */
 export function isVirtual({ labels, taints }: NodeRecord): boolean {

@@ -1,13 +1,13 @@
-import { sayRemedies } from '../findings/remedy.js'
-import { endsWith, keepVolume, lostClaims } from '../forecast/deleted-claims.js'
-import { isInterruptedJob } from '../forecast/impact.js'
-import { drainedAmong } from '../forecast/impact-facts.js'
-import { erasedEmptyDirs, filesLeftBehind } from '../forecast/lost-files.js'
-import { podName } from '../model/pods.js'
-import { workloadOf } from '../workloads/workload.js'
-import { inBoth } from './both.js'
-import type { Found } from './report.js'
-import type { TwoDrains } from './two-drains.js'
+import { sayRemedies } from '../findings/remedy.ts'
+import { endsWith, keepVolume, lostClaims } from '../forecast/deleted-claims.ts'
+import { isInterruptedJob } from '../forecast/impact.ts'
+import { drainedAmong } from '../forecast/impact-facts.ts'
+import { erasedEmptyDirs, filesLeftBehind } from '../forecast/lost-files.ts'
+import { podName } from '../model/pods.ts'
+import { workloadOf } from '../workloads/workload.ts'
+import { inBoth } from './both.ts'
+import type { Found } from './report.ts'
+import type { TwoDrains } from './two-drains.ts'
 
 export function* losses({ plain }: TwoDrains): Iterable<Found> {
   for (const claim of lostClaims(plain.deletedClaims ?? [], plain.pods, endsWith(plain.drains, plain.policy)))

@@ -1,13 +1,13 @@
-import type { ImpactFacts } from '../forecast/impact-facts.js'
-import { dataAtRisk } from '../forecast/lost-files.js'
-import { parseSelector } from '../model/label-selector.js'
-import type { NodeRecord } from '../model/node.js'
-import type { NodeDrain } from '../model/node-drain.js'
-import { isServing } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { belongsToNode } from '../workloads/room.js'
-import { beforeCordon, stopsDrain } from './move.js'
-import type { CheckFinding, NextDrain } from './report.js'
+import type { ImpactFacts } from '../forecast/impact-facts.ts'
+import { dataAtRisk } from '../forecast/lost-files.ts'
+import { parseSelector } from '../model/label-selector.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { NodeDrain } from '../model/node-drain.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { beforeCordon, stopsDrain } from './move.ts'
+import type { CheckFinding, NextDrain } from './report.ts'
 
 /** Each try packs pods into the whole cluster. */
 const MOST_TRIED_NODES = 3

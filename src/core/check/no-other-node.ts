@@ -1,9 +1,9 @@
-import type { Cause } from '../findings/finding.js'
-import { ofRule } from '../forecast/no-node.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { capitalized } from '../text/sentences.js'
-import { allowsNode, avoids, isAllowedOn, mayFit, roomOn, sayResources } from '../workloads/room.js'
-import type { TwoDrains } from './two-drains.js'
+import type { Cause } from '../findings/finding.ts'
+import { ofRule } from '../forecast/no-node.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { capitalized } from '../text/sentences.ts'
+import { allowsNode, avoids, isAllowedOn, mayFit, roomOn, sayResources } from '../workloads/room.ts'
+import type { TwoDrains } from './two-drains.ts'
 
 /** Explains why the trial of the drains has left this pod without a node. */
 export function whyNoOtherNode(

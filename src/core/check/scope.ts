@@ -1,10 +1,10 @@
-import { selectsPod } from '../drain/disruption-budgets.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { withoutKind } from '../model/workload-state.js'
-import { matchesPattern } from '../text/pattern.js'
-import { partsOf, workloadOf } from '../workloads/workload.js'
-import type { CheckFinding, CheckReport } from './report.js'
-import type { TwoDrains } from './two-drains.js'
+import { selectsPod } from '../drain/disruption-budgets.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { matchesPattern } from '../text/pattern.ts'
+import { partsOf, workloadOf } from '../workloads/workload.ts'
+import type { CheckFinding, CheckReport } from './report.ts'
+import type { TwoDrains } from './two-drains.ts'
 
 /** What a team wants in its report. The forecast still counts all pods. In each entry, `*` stands for any text. */
 export interface Scope {

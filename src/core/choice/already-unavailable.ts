@@ -1,11 +1,11 @@
-import { attention, type Finding } from '../findings/finding.js'
-import { takesDown } from '../model/batch.js'
-import { type Member, nameOf } from '../model/member.js'
-import { isUnavailable } from '../pools/budget.js'
-import { rulesOf } from '../strategies/rules.js'
-import { counted, sayNames } from '../text/lists.js'
-import { hasForeignCordon } from './foreign-cordon.js'
-import type { PlanGroup } from './plan.js'
+import { attention, type Finding } from '../findings/finding.ts'
+import { takesDown } from '../model/batch.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import { isUnavailable } from '../pools/budget.ts'
+import { rulesOf } from '../strategies/rules.ts'
+import { counted, sayNames } from '../text/lists.ts'
+import { hasForeignCordon } from './foreign-cordon.ts'
+import type { PlanGroup } from './plan.ts'
 
 /** Says what a rollout does with the nodes that are out of service before it. */
 export function alreadyUnavailable(groups: readonly PlanGroup[], members: readonly Member[]): Finding[] {

@@ -1,4 +1,4 @@
-import { USUAL_NODE_SECONDS } from './node-times.js'
+import { USUAL_NODE_SECONDS } from './node-times.ts'
 
 const CHOICES_PER_NODE = 20
 const GROWTH = 1.25

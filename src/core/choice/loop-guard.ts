@@ -1,5 +1,5 @@
-import { type BatchNode, batchNodeName } from '../model/batch.js'
-import { counted } from '../text/lists.js'
+import { type BatchNode, batchNodeName } from '../model/batch.ts'
+import { counted } from '../text/lists.ts'
 
 /** What a rollout did with a node that it chose. `none`: the node had to wait, or needed no change after all. */
 export type TurnKind = 'change' | 'start' | 'none'

@@ -1,6 +1,6 @@
-import { type Batch, type BatchNode, isDrained, type Position } from '../model/batch.js'
-import { nextBatch } from './next-batch.js'
-import type { RolloutFacts } from './work.js'
+import { type Batch, type BatchNode, isDrained, type Position } from '../model/batch.ts'
+import { nextBatch } from './next-batch.ts'
+import type { RolloutFacts } from './work.ts'
 
 /**
  * Returns the nodes for the slots that stay free after `chosen`, if they can get their spares now and drain later

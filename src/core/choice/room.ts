@@ -1,9 +1,9 @@
 // What the free room means for the choice of nodes.
 
-import { type Comebacks, surelyMoves } from '../drain/comeback.js'
-import type { Urgency } from '../drain/urgency.js'
-import type { Fleet } from '../pools/budget.js'
-import { rulesOfPool } from '../strategies/rules.js'
+import { type Comebacks, surelyMoves } from '../drain/comeback.ts'
+import type { Urgency } from '../drain/urgency.ts'
+import type { Fleet } from '../pools/budget.ts'
+import { rulesOfPool } from '../strategies/rules.ts'
 
 /** A blocked drain changes nothing, so it is worse than the outage of all pods that a node can have. */
 const COSTS: Readonly<Record<Urgency, number>> = { budget: 1_000, lastPod: 1, none: 0 }

@@ -1,6 +1,6 @@
-import type { Job } from '../model/spec.js'
-import { wordsFor } from '../text/job-words.js'
-import { counted, sayNames } from '../text/lists.js'
+import type { Job } from '../model/spec.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { counted, sayNames } from '../text/lists.ts'
 
 /** How far the slow start of one pool has come (docs/adr/0019). The limits of the pool apply as well. */
 export interface SlowStart {

@@ -1,10 +1,10 @@
-import { parseSelector } from '../model/label-selector.js'
-import type { Machine } from '../model/machine.js'
-import { keyOf, type MachineKey } from '../model/machine-key.js'
-import type { PooledMachine } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import { DRAIN_POOL, isMove, type NodeDrain } from '../model/node-drain.js'
-import { selectsLabels } from '../model/pods.js'
+import { parseSelector } from '../model/label-selector.ts'
+import type { Machine } from '../model/machine.ts'
+import { keyOf, type MachineKey } from '../model/machine-key.ts'
+import type { PooledMachine } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { DRAIN_POOL, isMove, type NodeDrain } from '../model/node-drain.ts'
+import { selectsLabels } from '../model/pods.ts'
 
 /** The pods leave the `sources`. The `targets` are the new nodes of a move. */
 export interface DrainRoles {

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../model/node.js'
-import { options } from '../text/command-options.js'
+import type { NodeRecord } from '../model/node.ts'
+import { options } from '../text/command-options.ts'
 
 const URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/]+))/
 /** A proxy for other members can listen there. */

@@ -1,12 +1,12 @@
 // Nodes and machines must match (CKS-00). But a dead one that the operator has given up must not block the others.
 
-import { type Inventory, inUnknownGroups } from '../hosts/inventory.js'
-import type { Machine } from '../model/machine.js'
-import { keyOf } from '../model/machine-key.js'
-import type { NodeRecord } from '../model/node.js'
-import type { ClusterRecord } from '../model/record.js'
-import type { Job } from '../model/spec.js'
-import type { Membership } from './membership.js'
+import { type Inventory, inUnknownGroups } from '../hosts/inventory.ts'
+import type { Machine } from '../model/machine.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import type { Job } from '../model/spec.ts'
+import type { Membership } from './membership.ts'
 
 /** Returns the ids of the machines that are skipped, or accepted as dead. They need no Node. */
 export function givenUpMachines(

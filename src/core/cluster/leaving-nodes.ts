@@ -1,7 +1,7 @@
-import type { Machine } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import { sayNames } from '../text/lists.js'
-import { matchMachines } from './membership.js'
+import type { Machine } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { sayNames } from '../text/lists.ts'
+import { matchMachines } from './membership.ts'
 
 /** Azure's cloud controller manager needs up to 10 minutes to notice a deletion, and the deletion up to 15. */
 const OVERDUE_MINUTES = 30

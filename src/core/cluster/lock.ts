@@ -1,5 +1,5 @@
-import { sayMoment } from '../model/hold.js'
-import { isSameRollout } from '../model/holder.js'
+import { sayMoment } from '../model/hold.ts'
+import { isSameRollout } from '../model/holder.ts'
 
 /** Who runs a `noderoll run`, where, and for what. */
 export interface LockOwner {

@@ -1,11 +1,11 @@
-import { serversOn } from '../hosts/servers.js'
-import type { EtcdMember, EtcdView } from '../model/etcd.js'
-import { type Machine, type MachineType, sayPower } from '../model/machine.js'
-import type { ClusterNodes, Member } from '../model/member.js'
-import { nameOf } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import { hasEtcdMember } from './etcd-members.js'
-import { byName } from './order.js'
+import { serversOn } from '../hosts/servers.ts'
+import type { EtcdMember, EtcdView } from '../model/etcd.ts'
+import { type Machine, type MachineType, sayPower } from '../model/machine.ts'
+import type { ClusterNodes, Member } from '../model/member.ts'
+import { nameOf } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { hasEtcdMember } from './etcd-members.ts'
+import { byName } from './order.ts'
 
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1

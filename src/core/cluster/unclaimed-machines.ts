@@ -1,6 +1,6 @@
-import { attention, type Finding, note, warning } from '../findings/finding.js'
-import type { Machine } from '../model/machine.js'
-import { sayNames } from '../text/lists.js'
+import { attention, type Finding, note, warning } from '../findings/finding.ts'
+import type { Machine } from '../model/machine.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** A stopped machine may be a real node whose Node was deleted, so an operator must see its name. */
 export function unclaimedWarnings(unclaimed: readonly Machine[]): Finding[] {

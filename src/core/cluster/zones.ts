@@ -1,6 +1,6 @@
-import type { Member } from '../model/member.js'
-import type { RolloutSpec } from '../model/spec.js'
-import type { Fleet } from '../pools/budget.js'
+import type { Member } from '../model/member.ts'
+import type { RolloutSpec } from '../model/spec.ts'
+import type { Fleet } from '../pools/budget.ts'
 
 /** Returns the zone of the machine's node. All nodes without a zone count as the zone `''`. */
 export function zoneOf({ node }: Pick<Member, 'node'>): string {

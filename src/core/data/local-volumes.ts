@@ -1,5 +1,5 @@
-import type { VolumeRecord } from '../drain/volumes.js'
-import { type LabelSelector, type PodRecord, podName, selectsLabels } from '../model/pods.js'
+import type { VolumeRecord } from '../drain/volumes.ts'
+import { type LabelSelector, type PodRecord, podName, selectsLabels } from '../model/pods.ts'
 
 const HOSTNAME = 'kubernetes.io/hostname'
 /** Keys by which drivers name a node, such as `topology.topolvm.io/node` and `openebs.io/nodename`. */

@@ -1,4 +1,4 @@
-import { type Remedy, withClause } from '../findings/remedy.js'
+import { type Remedy, withClause } from '../findings/remedy.ts'
 
 /** Flux and Argo CD revert a `kubectl patch`, and the next upgrade with Helm 4 fails with a conflict. */
 export function atItsSource(remedy: Remedy): Remedy {

@@ -1,5 +1,5 @@
-import type { PodRecord } from '../model/pods.js'
-import type { Route } from './routes.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { Route } from './routes.ts'
 
 /** Where a drain stands in its order. */
 export interface EvictionTurn {

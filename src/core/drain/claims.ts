@@ -1,12 +1,12 @@
 // A drain claims pods on its own Node, reads the claims of all others, and only then evicts. Of two drains that do
 // this at the same time, at least one sees the other (docs/adr/0029).
 
-import { keyOf } from '../model/machine-key.js'
-import type { Claims } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { isFinished, isOfOperator } from '../workloads/workload.js'
+import { keyOf } from '../model/machine-key.ts'
+import type { Claims } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { isFinished, isOfOperator } from '../workloads/workload.ts'
 
 export const CLAIMS_MARK = 'noderoll.io/evicting'
 

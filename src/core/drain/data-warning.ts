@@ -1,7 +1,7 @@
-import type { Remedy } from '../findings/remedy.js'
-import { withRisk } from '../findings/remedy.js'
-import type { PodRecord } from '../model/pods.js'
-import { operatorKind } from './operator-budgets.js'
+import type { Remedy } from '../findings/remedy.ts'
+import { withRisk } from '../findings/remedy.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { operatorKind } from './operator-budgets.ts'
 
 export function mayHoldData({ claims, controller }: PodRecord): boolean {
   return claims.length > 0 || controller?.kind === 'StatefulSet' || operatorKind(controller) !== null

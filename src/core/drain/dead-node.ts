@@ -1,9 +1,9 @@
-import { type Remedy, risky } from '../findings/remedy.js'
-import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { sayNames } from '../text/lists.js'
-import { belongsToNode } from '../workloads/room.js'
-import { isFinished, partsOf, workloadOf } from '../workloads/workload.js'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { sayNames } from '../text/lists.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { isFinished, partsOf, workloadOf } from '../workloads/workload.ts'
 
 /** Only the kubelet confirms the end of a pod, and a StatefulSet waits for that. Returns null if no pod is affected. */
 export function heldByDeadNode({ name, ready }: NodeRecord, pods: readonly PodRecord[]): string | null {

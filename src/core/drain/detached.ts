@@ -1,6 +1,6 @@
-import type { NodeChange } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import type { PodSelector } from '../model/spec.js'
+import type { NodeChange } from '../model/node.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { PodSelector } from '../model/spec.ts'
 
 /** A ReplicaSet selects its pods by this label, but a Service or a disruption budget normally does not. */
 const HASH = 'pod-template-hash'

@@ -1,9 +1,9 @@
-import { type Finding, note } from '../findings/finding.js'
-import { withSummary } from '../findings/summaries.js'
-import { type Batch, type BatchNode, batchNodeName } from '../model/batch.js'
-import { type BudgetRecord, type PodRecord, podName, selectsLabels } from '../model/pods.js'
-import { counted, sayNames } from '../text/lists.js'
-import { budgetsNear } from './budget-index.js'
+import { type Finding, note } from '../findings/finding.ts'
+import { withSummary } from '../findings/summaries.ts'
+import { type Batch, type BatchNode, batchNodeName } from '../model/batch.ts'
+import { type BudgetRecord, type PodRecord, podName, selectsLabels } from '../model/pods.ts'
+import { counted, sayNames } from '../text/lists.ts'
+import { budgetsNear } from './budget-index.ts'
 
 /** The pods of one node at the time when its batch is planned. */
 export interface NodePods {

@@ -1,4 +1,4 @@
-import type { PodRecord } from '../model/pods.js'
+import type { PodRecord } from '../model/pods.ts'
 
 const KARPENTER = 'karpenter.sh/do-not-disrupt'
 const AUTOSCALER = 'cluster-autoscaler.kubernetes.io/safe-to-evict'

@@ -1,8 +1,8 @@
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import type { Count } from '../workloads/count.js'
-import { isUnschedulable } from '../workloads/pod-health.js'
-import { byWorkload } from '../workloads/workload.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import type { Count } from '../workloads/count.ts'
+import { isUnschedulable } from '../workloads/pod-health.ts'
+import { byWorkload } from '../workloads/workload.ts'
 
 /** The workloads that need not run elsewhere before the deletion of a drained machine. */
 export interface Exempt {

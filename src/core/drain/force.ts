@@ -1,6 +1,6 @@
-import type { Forced } from '../model/record.js'
-import type { DrainPolicy } from '../model/spec.js'
-import type { PodStanding } from './standing.js'
+import type { Forced } from '../model/record.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import type { PodStanding } from './standing.ts'
 
 /** Returns the oldest pod that noderoll may now delete despite its disruption budget, or null. */
 export function podToForce(

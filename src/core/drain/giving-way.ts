@@ -1,7 +1,7 @@
 // An operator may refuse one pod until another has left. So a refused pod must not keep its place (docs/adr/0029).
 
-import { stallSeconds } from './order.js'
-import type { Standing } from './standing.js'
+import { stallSeconds } from './order.ts'
+import type { Standing } from './standing.ts'
 
 const BUDGET_SECONDS = 5
 /** A pod that has given way asks for no place during this time, so that the drain of another node can take it. */

@@ -1,8 +1,8 @@
 // How the pods that run to an end have fared.
 
-import type { PodRecord } from '../model/pods.js'
-import { matchesPattern } from '../text/pattern.js'
-import { nameToAccept } from './pod-data.js'
+import type { PodRecord } from '../model/pods.ts'
+import { matchesPattern } from '../text/pattern.ts'
+import { nameToAccept } from './pod-data.ts'
 
 /** A CronJob names each Job after its minute. */
 const MINUTE_OF_RUN = /-\d{8}$/

@@ -1,19 +1,19 @@
 // No wait ends with the eviction of a workload's last working pod (docs/adr/0048).
 
-import type { Baseline } from '../model/baseline.js'
-import { keyOf } from '../model/machine-key.js'
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { failingPods } from '../workloads/awaiting-undo.js'
-import type { Gap } from '../workloads/causes.js'
-import type { Count } from '../workloads/count.js'
-import { sayGaps } from '../workloads/judgement.js'
-import type { Limit } from '../workloads/limit.js'
-import { isAvailable, isCreatedSince, type Timing } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { skipRemedies } from '../workloads/skip-remedies.js'
-import { isDaemonSet, isOfOperator, workloadOf } from '../workloads/workload.js'
-import { type KeptPod, repairOf } from './no-comeback.js'
+import type { Baseline } from '../model/baseline.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { failingPods } from '../workloads/awaiting-undo.ts'
+import type { Gap } from '../workloads/causes.ts'
+import type { Count } from '../workloads/count.ts'
+import { sayGaps } from '../workloads/judgement.ts'
+import type { Limit } from '../workloads/limit.ts'
+import { isAvailable, isCreatedSince, type Timing } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { skipRemedies } from '../workloads/skip-remedies.ts'
+import { isDaemonSet, isOfOperator, workloadOf } from '../workloads/workload.ts'
+import { type KeptPod, repairOf } from './no-comeback.ts'
 
 /** Returns how many working pods the baseline has for a workload. The plan names the outage of one with a single pod. */
 export function workingAtBaseline(id: WorkloadId, baseline: Baseline | null): number {

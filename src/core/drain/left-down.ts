@@ -1,10 +1,10 @@
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { sayNames } from '../text/lists.js'
-import { isServing } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { workloadOf } from '../workloads/workload.js'
-import { isDetached, replicaSetOf } from './detached.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { sayNames } from '../text/lists.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { workloadOf } from '../workloads/workload.ts'
+import { isDetached, replicaSetOf } from './detached.ts'
 
 const MOST_NAMES = 50
 

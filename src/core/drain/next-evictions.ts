@@ -1,16 +1,16 @@
 // Which pods a drain evicts now. Each wait that can come first does so while the tied pods still run.
 
-import type { PodRecord } from '../model/pods.js'
-import type { EvictionOrder } from '../model/spec.js'
-import { isServing } from '../workloads/pod-health.js'
-import { isFinished, workloadOf } from '../workloads/workload.js'
-import type { EvictionTurn } from './balancer-turn.js'
-import { isDetached } from './detached.js'
-import type { PodsLeft } from './filters.js'
-import { type Group, groupOf, isCritical, isRefusal } from './order.js'
-import type { Standing } from './standing.js'
-import { URGENCIES, type Urgency } from './urgency.js'
-import { mayServeWebhook, mayStopFirst } from './way-to-move.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { EvictionOrder } from '../model/spec.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import { isFinished, workloadOf } from '../workloads/workload.ts'
+import type { EvictionTurn } from './balancer-turn.ts'
+import { isDetached } from './detached.ts'
+import type { PodsLeft } from './filters.ts'
+import { type Group, groupOf, isCritical, isRefusal } from './order.ts'
+import type { Standing } from './standing.ts'
+import { URGENCIES, type Urgency } from './urgency.ts'
+import { mayServeWebhook, mayStopFirst } from './way-to-move.ts'
 
 /** A question to a guard can start a pod, set a label or write a claim. So it names only the pods that are still free. */
 export type Guard = 'successors' | 'balancers' | 'budgets' | 'pace'

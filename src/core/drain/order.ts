@@ -1,7 +1,7 @@
-import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.js'
-import type { EvictionOrder } from '../model/spec.js'
-import { type PodsLeft, selectsPod } from './filters.js'
-import { hasItsTurn, type PodStanding, type Standing } from './standing.js'
+import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.ts'
+import type { EvictionOrder } from '../model/spec.ts'
+import { type PodsLeft, selectsPod } from './filters.ts'
+import { hasItsTurn, type PodStanding, type Standing } from './standing.ts'
 
 /** The lowest priority of Kubernetes' built-in priority classes. User-defined classes must have a lower priority. */
 const CRITICAL_PRIORITY = 2_000_000_000

@@ -1,9 +1,9 @@
-import { type Remedy, risky, sayRemedies } from '../findings/remedy.js'
-import type { PodRecord } from '../model/pods.js'
-import type { EvictionOrder } from '../model/spec.js'
-import { isDetached } from './detached.js'
-import type { PodsLeft } from './filters.js'
-import { mayStoreFor } from './ties.js'
+import { type Remedy, risky, sayRemedies } from '../findings/remedy.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { EvictionOrder } from '../model/spec.ts'
+import { isDetached } from './detached.ts'
+import type { PodsLeft } from './filters.ts'
+import { mayStoreFor } from './ties.ts'
 
 export interface PhaseFacts {
   readonly order: EvictionOrder

@@ -1,10 +1,10 @@
 // A working pod is not traded for one that has proven nothing (docs/adr/0048).
 
-import { type PodRecord, podName } from '../model/pods.js'
-import { wordsFor } from '../text/job-words.js'
-import { hasJustCrashed, isAtLeast, isServing, type Timing } from '../workloads/pod-health.js'
-import { type ChangedNodes, provenPools } from '../workloads/pool-proof.js'
-import { isFinished } from '../workloads/workload.js'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { hasJustCrashed, isAtLeast, isServing, type Timing } from '../workloads/pod-health.ts'
+import { type ChangedNodes, provenPools } from '../workloads/pool-proof.ts'
+import { isFinished } from '../workloads/workload.ts'
 
 export interface Proof extends Timing {
   /** True in a job that only drains nodes. */

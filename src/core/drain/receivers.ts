@@ -1,9 +1,9 @@
-import type { Change } from '../model/change.js'
-import type { PooledMachine } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import { isCreatedSince } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isDaemonSet } from '../workloads/workload.js'
+import type { Change } from '../model/change.ts'
+import type { PooledMachine } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { isCreatedSince } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isDaemonSet } from '../workloads/workload.ts'
 
 /** Returns the nodes without a role that have got a moved pod. */
 export function receiversOf(

@@ -1,5 +1,5 @@
-import type { AttemptMark } from '../model/marks.js'
-import { type PodRecord, podName, tolerates } from '../model/pods.js'
+import type { AttemptMark } from '../model/marks.ts'
+import { type PodRecord, podName, tolerates } from '../model/pods.ts'
 
 export function ownerOf({ namespace, controller }: PodRecord): string | null {
   return controller === null ? null : `${controller.kind} ${namespace}/${controller.name}`

@@ -1,7 +1,7 @@
-import { isMarked } from '../model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
-import { type LabelSelector, type PodRecord, selectsLabels } from '../model/pods.js'
-import { belongsToNode } from '../workloads/room.js'
+import { isMarked } from '../model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.ts'
+import { type LabelSelector, type PodRecord, selectsLabels } from '../model/pods.ts'
+import { belongsToNode } from '../workloads/room.ts'
 
 /** A load balancer uses a new pod only after some health checks of its node. */
 export const DISCOVERY_SECONDS = 10

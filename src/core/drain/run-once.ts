@@ -1,7 +1,7 @@
-import type { PodRecord } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { withoutKind } from '../model/workload-state.js'
-import { workloadOf } from '../workloads/workload.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { workloadOf } from '../workloads/workload.ts'
 
 /** A pod that must run alone moves as the only writer of a volume does: it ends before its successor starts. */
 export function withRunOnce(

@@ -1,8 +1,8 @@
-import { awaitsUnseal } from '../model/pods.js'
-import type { Count } from '../workloads/count.js'
-import type { Limit } from '../workloads/limit.js'
-import { sayUnready } from '../workloads/workload.js'
-import { type KeptPod, unseal } from './no-comeback.js'
+import { awaitsUnseal } from '../model/pods.ts'
+import type { Count } from '../workloads/count.ts'
+import type { Limit } from '../workloads/limit.ts'
+import { sayUnready } from '../workloads/workload.ts'
+import { type KeptPod, unseal } from './no-comeback.ts'
 /**
  * Returns why the working pods must stay while sealed ones use up the limit, or null. Their eviction would seal them
  * too. A budget may not prevent that, because a sealed pod can pass its probe.

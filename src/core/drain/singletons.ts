@@ -1,8 +1,8 @@
-import { type Remedy, risky } from '../findings/remedy.js'
-import { asSpecSelector, type PodRecord } from '../model/pods.js'
-import { atItsSource } from './at-its-source.js'
-import { isPromising } from './proof.js'
-import type { DeploymentRecord } from './start-first.js'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { asSpecSelector, type PodRecord } from '../model/pods.ts'
+import { atItsSource } from './at-its-source.ts'
+import { isPromising } from './proof.ts'
+import type { DeploymentRecord } from './start-first.ts'
 export interface AwaitedMove {
   readonly deployment: DeploymentRecord
   readonly successor: PodRecord

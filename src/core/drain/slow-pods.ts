@@ -1,9 +1,9 @@
-import { type Remedy, risky } from '../findings/remedy.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { sayNames } from '../text/lists.js'
-import { isAwaitedJob, mustFinish, selectsPod } from './filters.js'
-import { givingUp, nameToAccept } from './pod-data.js'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { sayNames } from '../text/lists.ts'
+import { isAwaitedJob, mustFinish, selectsPod } from './filters.ts'
+import { givingUp, nameToAccept } from './pod-data.ts'
 
 const MORE_TIME_SECONDS = 3_600
 

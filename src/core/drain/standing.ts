@@ -1,6 +1,6 @@
-import type { Remedy } from '../findings/remedy.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { sayNames } from '../text/lists.js'
+import type { Remedy } from '../findings/remedy.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { sayNames } from '../text/lists.ts'
 
 export type Standing =
   /** `due`: eviction not requested yet. `asked`: eviction accepted. `queued`: an earlier eviction group comes first. */

@@ -1,14 +1,14 @@
 // What a change has broken must not block its undo. Such pods stay on their node, and end with their machine.
 
-import { type BudgetRecord, hasVolume, type PodRecord, podName } from '../model/pods.js'
-import { withoutScratch } from '../model/scratch.js'
-import { sayNames } from '../text/lists.js'
-import { isAvailable, keepsFailing, type Timing } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
-import { selectsPod } from './disruption-budgets.js'
-import type { PodStanding } from './standing.js'
-import { mayStopFirst } from './way-to-move.js'
+import { type BudgetRecord, hasVolume, type PodRecord, podName } from '../model/pods.ts'
+import { withoutScratch } from '../model/scratch.ts'
+import { sayNames } from '../text/lists.ts'
+import { isAvailable, keepsFailing, type Timing } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isReplacedAtOnce, workloadOf } from '../workloads/workload.ts'
+import { selectsPod } from './disruption-budgets.ts'
+import type { PodStanding } from './standing.ts'
+import { mayStopFirst } from './way-to-move.ts'
 
 interface UndoFacts extends Timing {
   readonly erasesDisk: boolean

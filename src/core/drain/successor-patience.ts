@@ -1,6 +1,6 @@
-import type { PodRecord } from '../model/pods.js'
-import { selectsLabels } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
+import type { PodRecord } from '../model/pods.ts'
+import { selectsLabels } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
 
 /** The scheduler can need some seconds for a node that has just returned, for a new volume, or for a preemption. */
 const TO_GET_A_NODE_SECONDS = 30

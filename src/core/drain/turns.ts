@@ -1,7 +1,7 @@
-import type { Finding } from '../findings/finding.js'
-import type { Batch } from '../model/batch.js'
-import type { BudgetRecord } from '../model/pods.js'
-import { type NodePods, withoutSharedBudgets } from './disruption-budgets.js'
+import type { Finding } from '../findings/finding.ts'
+import type { Batch } from '../model/batch.ts'
+import type { BudgetRecord } from '../model/pods.ts'
+import { type NodePods, withoutSharedBudgets } from './disruption-budgets.ts'
 
 /**
  * Keeps the waiting nodes whose drains the disruption budgets allow now (VMSS-14). `ahead` has the pods that are still

@@ -1,8 +1,8 @@
-import { type Finding, refusal } from '../findings/finding.js'
-import type { PodRecord } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { isFinished } from '../workloads/workload.js'
-import { selectsPod } from './filters.js'
+import { type Finding, refusal } from '../findings/finding.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { isFinished } from '../workloads/workload.ts'
+import { selectsPod } from './filters.ts'
 
 const JOB = 'job-name'
 

@@ -1,6 +1,6 @@
-import type { PodRecord } from '../model/pods.js'
-import { isServing } from '../workloads/pod-health.js'
-import { isFinished, templateOf } from '../workloads/workload.js'
+import type { PodRecord } from '../model/pods.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import { isFinished, templateOf } from '../workloads/workload.ts'
 
 /** The pods of a workload when a drain first saw it, and those that it had to evict. */
 export interface FirstPods {

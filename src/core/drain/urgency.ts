@@ -1,11 +1,11 @@
-import { compareNames } from '../cluster/order.js'
-import type { PodRecord } from '../model/pods.js'
-import { type Guards, limitOf } from '../workloads/limit.js'
-import { isServing, isUnschedulable } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isPrimary } from '../workloads/primaries.js'
-import { byWorkload, isFinished } from '../workloads/workload.js'
-import { selectsPod } from './disruption-budgets.js'
+import { compareNames } from '../cluster/order.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { type Guards, limitOf } from '../workloads/limit.ts'
+import { isServing, isUnschedulable } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isPrimary } from '../workloads/primaries.ts'
+import { byWorkload, isFinished } from '../workloads/workload.ts'
+import { selectsPod } from './disruption-budgets.ts'
 
 /**
  * Why a pod needs room on another node, the most urgent first.

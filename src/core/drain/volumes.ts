@@ -1,4 +1,4 @@
-import type { PodVolume } from '../model/pods.js'
+import type { PodVolume } from '../model/pods.ts'
 
 /** A volume that Kubernetes has attached to a node, or will attach. */
 export interface AttachmentRecord {

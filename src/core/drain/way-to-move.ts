@@ -1,13 +1,13 @@
 // How a pod leaves its node. The plan and the drain both ask here (docs/adr/0047).
 
-import type { NodeRecord } from '../model/node.js'
-import type { BudgetRecord, PodRecord } from '../model/pods.js'
-import { minorOf } from '../model/version.js'
-import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
-import { selectsPod } from './disruption-budgets.js'
-import { operatorKind } from './operator-budgets.js'
-import { whySecondWriter } from './start-first.js'
-import type { Overlap } from './two-writers.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { BudgetRecord, PodRecord } from '../model/pods.ts'
+import { minorOf } from '../model/version.ts'
+import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.ts'
+import { selectsPod } from './disruption-budgets.ts'
+import { operatorKind } from './operator-budgets.ts'
+import { whySecondWriter } from './start-first.ts'
+import type { Overlap } from './two-writers.ts'
 
 export type WayToMove =
   | { readonly kind: 'startFirst' | 'stopFirst' }

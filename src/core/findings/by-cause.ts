@@ -1,5 +1,5 @@
-import { sayNames } from '../text/lists.js'
-import type { Cause } from './finding.js'
+import { sayNames } from '../text/lists.ts'
+import type { Cause } from './finding.ts'
 
 /** Joins the names that have the same cause. */
 export function byCause<C extends Cause & { readonly name: string }>(

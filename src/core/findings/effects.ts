@@ -1,9 +1,9 @@
 // What the drains can do to applications. The plan, its question, `check` and the result all read this one table.
 
-import { withoutKind } from '../model/workload-state.js'
-import { sayNames } from '../text/lists.js'
-import type { Finding, FindingLevel } from './finding.js'
-import { withSummary } from './summaries.js'
+import { withoutKind } from '../model/workload-state.ts'
+import { sayNames } from '../text/lists.ts'
+import type { Finding, FindingLevel } from './finding.ts'
+import { withSummary } from './summaries.ts'
 
 interface Entry {
   readonly harm: 'data' | 'outage' | 'extraPods'

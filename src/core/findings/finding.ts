@@ -1,8 +1,8 @@
-import type { Problem } from '../model/problem.js'
-import { isCapitalized } from '../text/sentences.js'
-import type { PredictedFailure } from './predicted-failure.js'
-import type { Reader } from './reader.js'
-import { type Remedy, safestFirst, sayRemedies, sayRemediesTo } from './remedy.js'
+import type { Problem } from '../model/problem.ts'
+import { isCapitalized } from '../text/sentences.ts'
+import type { PredictedFailure } from './predicted-failure.ts'
+import type { Reader } from './reader.ts'
+import { type Remedy, safestFirst, sayRemedies, sayRemediesTo } from './remedy.ts'
 
 /**
  * - `refusal`: the rollout does not begin.

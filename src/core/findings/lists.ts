@@ -1,7 +1,7 @@
-import { MOST_NAMES } from '../text/lists.js'
-import { type Finding, type FindingLevel, sayFinding } from './finding.js'
-import type { PredictedFailure } from './predicted-failure.js'
-import { firstOfEachReason } from './summaries.js'
+import { MOST_NAMES } from '../text/lists.ts'
+import { type Finding, type FindingLevel, sayFinding } from './finding.ts'
+import type { PredictedFailure } from './predicted-failure.ts'
+import { firstOfEachReason } from './summaries.ts'
 
 /** The findings of a plan, and some of them as sentences. */
 export interface FindingLists {

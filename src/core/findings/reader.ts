@@ -1,6 +1,6 @@
-import type { Hold } from '../model/hold.js'
-import { inShell } from '../text/shell-word.js'
-import { type Fields, JOB_FIELDS, mergedFields, NOT_FOR_UNDO, withoutFields } from './further-fields.js'
+import type { Hold } from '../model/hold.ts'
+import { inShell } from '../text/shell-word.ts'
+import { type Fields, JOB_FIELDS, mergedFields, NOT_FOR_UNDO, withoutFields } from './further-fields.ts'
 
 /** Stands in each advised command that needs the spec, until somebody who knows the file prints the command. */
 export const SPEC_OPTION = '--file SPEC'

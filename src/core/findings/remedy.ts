@@ -1,4 +1,4 @@
-import { capitalized } from '../text/sentences.js'
+import { capitalized } from '../text/sentences.ts'
 import {
   ANY_NODEROLL_USER,
   noderollCommand,
@@ -6,7 +6,7 @@ import {
   sayCommand,
   temporalCommand,
   type WorkflowCall,
-} from './reader.js'
+} from './reader.ts'
 
 /**
  * The kinds of remedies, the safest first. After each, except `undo`, the operator starts the same rollout again.

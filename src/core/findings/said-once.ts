@@ -1,7 +1,7 @@
-import { groupBy } from '../model/group-by.js'
-import type { CommonProblem } from '../model/problem.js'
-import { sayNames } from '../text/lists.js'
-import { type Finding, refusal } from './finding.js'
+import { groupBy } from '../model/group-by.ts'
+import type { CommonProblem } from '../model/problem.ts'
+import { sayNames } from '../text/lists.ts'
+import { type Finding, refusal } from './finding.ts'
 
 /** Returns one refusal for each problem. Nodes or machines with the same problem share one. */
 export function saidOnce(code: string, problems: readonly CommonProblem[]): Finding[] {

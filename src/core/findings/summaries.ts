@@ -1,8 +1,8 @@
 // A large cluster has many findings with the same reason. A cut shortens their names, and keeps the reason and its count.
 
-import { groupBy } from '../model/group-by.js'
-import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
-import type { Finding, Summary } from './finding.js'
+import { groupBy } from '../model/group-by.ts'
+import { bounded, MOST_NAMES, sayNames } from '../text/lists.ts'
+import type { Finding, Summary } from './finding.ts'
 
 const MOST_OF_A_REASON = 20
 

@@ -1,25 +1,25 @@
-import { type BudgetObstacle, budgetObstacle } from '../drain/budget-obstacle.js'
+import { type BudgetObstacle, budgetObstacle } from '../drain/budget-obstacle.ts'
 import {
   selectsPod as isUnderBudget,
   type NodePods,
   type Protection,
   protectionsOf,
-} from '../drain/disruption-budgets.js'
-import { selectsPod } from '../drain/filters.js'
-import { lonePrimaryObstacle } from '../drain/lone-primary.js'
-import { operatorOf, operatorWarnings } from '../drain/operator-budgets.js'
-import { startsFirst } from '../drain/start-first.js'
-import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
-import { withoutPredictions } from '../findings/lists.js'
-import type { Gate } from '../model/gate.js'
-import { groupBy, groupPairs } from '../model/group-by.js'
-import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { sayNames } from '../text/lists.js'
-import { isUnschedulable } from '../workloads/pod-health.js'
-import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
-import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
-import type { ImpactFacts } from './impact-facts.js'
+} from '../drain/disruption-budgets.ts'
+import { selectsPod } from '../drain/filters.ts'
+import { lonePrimaryObstacle } from '../drain/lone-primary.ts'
+import { operatorOf, operatorWarnings } from '../drain/operator-budgets.ts'
+import { startsFirst } from '../drain/start-first.ts'
+import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.ts'
+import { withoutPredictions } from '../findings/lists.ts'
+import type { Gate } from '../model/gate.ts'
+import { groupBy, groupPairs } from '../model/group-by.ts'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { sayNames } from '../text/lists.ts'
+import { isUnschedulable } from '../workloads/pod-health.ts'
+import { ListedPods, type PodLookup } from '../workloads/pod-lookup.ts'
+import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.ts'
+import type { ImpactFacts } from './impact-facts.ts'
 
 export interface PodsToDrain {
   readonly pods: readonly NodePods[]

@@ -1,16 +1,16 @@
 // A claim that is being deleted lasts only as long as a pod uses it. The plan, the check and each eviction ask here.
 
-import { podVerdict } from '../drain/filters.js'
-import type { DeletedClaim } from '../drain/volumes.js'
-import { effect } from '../findings/effects.js'
-import { type Finding, refusal, withRemedies } from '../findings/finding.js'
-import { type Remedy, risky } from '../findings/remedy.js'
-import { withSummary } from '../findings/summaries.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { AcceptedLoss, DrainPolicy } from '../model/spec.js'
-import { belongsToNode } from '../workloads/room.js'
-import { isFinished } from '../workloads/workload.js'
-import type { PlannedDrain } from './impact-facts.js'
+import { podVerdict } from '../drain/filters.ts'
+import type { DeletedClaim } from '../drain/volumes.ts'
+import { effect } from '../findings/effects.ts'
+import { type Finding, refusal, withRemedies } from '../findings/finding.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { withSummary } from '../findings/summaries.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { AcceptedLoss, DrainPolicy } from '../model/spec.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { isFinished } from '../workloads/workload.ts'
+import type { PlannedDrain } from './impact-facts.ts'
 
 export interface LostClaim extends DeletedClaim {
   readonly users: readonly [PodRecord, ...PodRecord[]]

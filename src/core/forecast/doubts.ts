@@ -1,15 +1,15 @@
 // Rules of the scheduler that noderoll does not follow, and that can keep a pod Pending until its node is back.
 
-import { candidatesAmong } from '../capacity/candidates.js'
-import { zoneOf } from '../cluster/zones.js'
-import { mayBeTied } from '../drain/ties.js'
-import type { Cause } from '../findings/finding.js'
-import type { NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import type { Pausable } from '../time/pausable.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { workloadOf } from '../workloads/workload.js'
-import type { ImpactFacts } from './impact-facts.js'
+import { candidatesAmong } from '../capacity/candidates.ts'
+import { zoneOf } from '../cluster/zones.ts'
+import { mayBeTied } from '../drain/ties.ts'
+import type { Cause } from '../findings/finding.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { Pausable } from '../time/pausable.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { workloadOf } from '../workloads/workload.ts'
+import type { ImpactFacts } from './impact-facts.ts'
 
 export type Doubt = Cause & { readonly remedy: string }
 

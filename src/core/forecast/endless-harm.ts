@@ -1,11 +1,11 @@
-import { type Finding, failingAt } from '../findings/finding.js'
-import type { GoalFacts } from '../goals/goal.js'
-import type { Member } from '../model/member.js'
-import { ListedPods } from '../workloads/pod-lookup.js'
-import { blockingBudgets } from './blocking-budgets.js'
-import { holdsDiskOfVm, movedPods, refusedPods } from './impact.js'
-import type { ImpactFacts } from './impact-facts.js'
-import { noReturnFinding, notReturning } from './not-returning.js'
+import { type Finding, failingAt } from '../findings/finding.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import type { Member } from '../model/member.ts'
+import { ListedPods } from '../workloads/pod-lookup.ts'
+import { blockingBudgets } from './blocking-budgets.ts'
+import { holdsDiskOfVm, movedPods, refusedPods } from './impact.ts'
+import type { ImpactFacts } from './impact-facts.ts'
+import { noReturnFinding, notReturning } from './not-returning.ts'
 
 /** Refuses the drains that would fail at their node, or leave an application down without an end. */
 export function endlessHarms(facts: ImpactFacts): Finding[] {

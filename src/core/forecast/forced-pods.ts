@@ -1,11 +1,11 @@
-import { isDetached } from '../drain/detached.js'
-import { podVerdict } from '../drain/filters.js'
-import { impact } from '../findings/effects.js'
-import type { Finding } from '../findings/finding.js'
-import { withSummary } from '../findings/summaries.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { isFinished } from '../workloads/workload.js'
+import { isDetached } from '../drain/detached.ts'
+import { podVerdict } from '../drain/filters.ts'
+import { impact } from '../findings/effects.ts'
+import type { Finding } from '../findings/finding.ts'
+import { withSummary } from '../findings/summaries.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { isFinished } from '../workloads/workload.ts'
 
 /** Many people add `--force` by habit, so the plan names each pod that it costs. */
 export function forcedPods(pods: readonly PodRecord[], policy: DrainPolicy): Finding[] {

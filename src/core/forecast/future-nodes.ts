@@ -1,12 +1,12 @@
 // The nodes as the scheduler sees them while a job drains some for good.
 
-import { matches, rolesIn } from '../cluster/drain-roles.js'
-import { asWorking } from '../drain/ties.js'
-import { parseSelector } from '../model/label-selector.js'
-import type { NodeRecord } from '../model/node.js'
-import type { NodeDrain } from '../model/node-drain.js'
-import type { LabelSelector } from '../model/pods.js'
-import { namesTheNode } from '../offer/placement.js'
+import { matches, rolesIn } from '../cluster/drain-roles.ts'
+import { asWorking } from '../drain/ties.ts'
+import { parseSelector } from '../model/label-selector.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { NodeDrain } from '../model/node-drain.ts'
+import type { LabelSelector } from '../model/pods.ts'
+import { namesTheNode } from '../offer/placement.ts'
 
 const OF_PLACE = /^(topology|failure-domain)\./
 /** Platforms and installers put the name of a pool into several labels. */

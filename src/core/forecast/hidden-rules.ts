@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../model/node.js'
-import type { PodRecord, Toleration } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { workloadOf } from '../workloads/workload.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { PodRecord, Toleration } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { workloadOf } from '../workloads/workload.ts'
 
 const OS = 'kubernetes.io/os'
 const NODE_NAME = 'metadata.name'

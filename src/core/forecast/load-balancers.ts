@@ -1,10 +1,10 @@
-import type { ExternalService } from '../drain/routes.js'
-import { impact } from '../findings/effects.js'
-import { type Finding, note } from '../findings/finding.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
-import { podName } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { sayNames } from '../text/lists.js'
+import type { ExternalService } from '../drain/routes.ts'
+import { impact } from '../findings/effects.ts'
+import { type Finding, note } from '../findings/finding.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.ts'
+import { podName } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { sayNames } from '../text/lists.ts'
 
 export const BALANCERS_UNCHECKED: Finding = note(
   'loadBalancersUnchecked',

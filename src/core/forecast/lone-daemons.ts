@@ -1,12 +1,12 @@
-import { impact } from '../findings/effects.js'
-import type { Finding } from '../findings/finding.js'
-import { withoutKind } from '../model/workload-state.js'
-import { wordsFor } from '../text/job-words.js'
-import { isServing } from '../workloads/pod-health.js'
-import { belongsToNode } from '../workloads/room.js'
-import { byWorkload } from '../workloads/workload.js'
-import { withLength } from './down-workloads.js'
-import type { ImpactFacts } from './impact-facts.js'
+import { impact } from '../findings/effects.ts'
+import type { Finding } from '../findings/finding.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { byWorkload } from '../workloads/workload.ts'
+import { withLength } from './down-workloads.ts'
+import type { ImpactFacts } from './impact-facts.ts'
 
 /** No drain moves the pod of a DaemonSet. If it is the only one, its service ends with the machine. */
 export function loneDaemons({ pods, drains, drain }: Pick<ImpactFacts, 'pods' | 'drains' | 'drain'>): Finding[] {

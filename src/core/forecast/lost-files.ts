@@ -1,4 +1,4 @@
-import { podVerdict } from '../drain/filters.js'
+import { podVerdict } from '../drain/filters.ts'
 import {
   givingUp,
   hostPathsOf,
@@ -7,17 +7,17 @@ import {
   type PodData,
   sayData,
   unacceptedData,
-} from '../drain/pod-data.js'
-import { tiedPods } from '../drain/ties.js'
-import type { Effect } from '../findings/effects.js'
-import { type Finding, refusal, withRemedies } from '../findings/finding.js'
-import type { Remedy } from '../findings/remedy.js'
-import { groupBy, groupPairs } from '../model/group-by.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { bounded, sayNames } from '../text/lists.js'
-import { belongsToNode } from '../workloads/room.js'
-import { isFinished, workloadOf } from '../workloads/workload.js'
-import { drainedAmong, type ImpactFacts } from './impact-facts.js'
+} from '../drain/pod-data.ts'
+import { tiedPods } from '../drain/ties.ts'
+import type { Effect } from '../findings/effects.ts'
+import { type Finding, refusal, withRemedies } from '../findings/finding.ts'
+import type { Remedy } from '../findings/remedy.ts'
+import { groupBy, groupPairs } from '../model/group-by.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { bounded, sayNames } from '../text/lists.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { isFinished, workloadOf } from '../workloads/workload.ts'
+import { drainedAmong, type ImpactFacts } from './impact-facts.ts'
 
 type DataFacts = Pick<ImpactFacts, 'pods' | 'nodes' | 'drains' | 'policy' | 'daemonSets' | 'silentSeconds'>
 

@@ -1,11 +1,11 @@
-import { attention, type Finding } from '../findings/finding.js'
-import type { Change } from '../model/change.js'
-import type { Member } from '../model/member.js'
-import type { PodRecord } from '../model/pods.js'
-import { ownNameOf } from '../offer/offer-of-node.js'
-import { counted, sayNames } from '../text/lists.js'
-import { isAvailable, type Timing } from '../workloads/pod-health.js'
-import { isFinished, missingPods, workloadOf } from '../workloads/workload.js'
+import { attention, type Finding } from '../findings/finding.ts'
+import type { Change } from '../model/change.ts'
+import type { Member } from '../model/member.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { ownNameOf } from '../offer/offer-of-node.ts'
+import { counted, sayNames } from '../text/lists.ts'
+import { isAvailable, type Timing } from '../workloads/pod-health.ts'
+import { isFinished, missingPods, workloadOf } from '../workloads/workload.ts'
 
 /** Names the workloads and static pods that already fail on the nodes of a plan. */
 export function oldDamage(

@@ -1,9 +1,9 @@
-import { nameToAccept } from '../drain/pod-data.js'
-import { union } from '../model/change.js'
-import type { PlannedMoves } from '../model/node-drain.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { bounded } from '../text/lists.js'
-import { isFinished } from '../workloads/workload.js'
+import { nameToAccept } from '../drain/pod-data.ts'
+import { union } from '../model/change.ts'
+import type { PlannedMoves } from '../model/node-drain.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { bounded } from '../text/lists.ts'
+import { isFinished } from '../workloads/workload.ts'
 
 export function plannedMoves(disturbed: readonly PodRecord[]): PlannedMoves {
   const pods = disturbed.filter((pod) => !isFinished(pod) && !pod.terminating)

@@ -1,7 +1,7 @@
-import { attention, type Finding } from '../findings/finding.js'
-import type { WorkloadPolicy } from '../model/spec.js'
-import { timingOf } from '../workloads/pod-health.js'
-import { DEFAULT_POLICY } from '../workloads/workload.js'
+import { attention, type Finding } from '../findings/finding.ts'
+import type { WorkloadPolicy } from '../model/spec.ts'
+import { timingOf } from '../workloads/pod-health.ts'
+import { DEFAULT_POLICY } from '../workloads/workload.ts'
 
 /** A user who lowers `workloads.timeout` wants an earlier failure. But all times of the checks are shares of it. */
 export function shortTimeout(policy: WorkloadPolicy): Finding[] {

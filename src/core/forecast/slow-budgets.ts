@@ -1,10 +1,10 @@
-import { attention, type Finding } from '../findings/finding.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { type Guards, limitOf } from '../workloads/limit.js'
-import { isServing } from '../workloads/pod-health.js'
-import { belongsToNode } from '../workloads/room.js'
-import { byWorkload, DEFAULT_POLICY } from '../workloads/workload.js'
+import { attention, type Finding } from '../findings/finding.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { type Guards, limitOf } from '../workloads/limit.ts'
+import { isServing } from '../workloads/pod-health.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { byWorkload, DEFAULT_POLICY } from '../workloads/workload.ts'
 
 /** The estimate of a plan is rough itself, so a smaller difference is no news. */
 const MUCH_LONGER = 1.25

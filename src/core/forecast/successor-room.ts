@@ -1,5 +1,5 @@
-import { type PodRecord, type Resources, selectsLabels } from '../model/pods.js'
-import { isEnough, mayFit, type Room } from '../workloads/room.js'
+import { type PodRecord, type Resources, selectsLabels } from '../model/pods.ts'
+import { isEnough, mayFit, type Room } from '../workloads/room.ts'
 
 /** What a ResourceQuota still allows in its namespace. An amount without a limit is infinite. */
 export interface QuotaRoom extends Resources {

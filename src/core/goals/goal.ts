@@ -1,13 +1,13 @@
-import type { Finding } from '../findings/finding.js'
-import type { GroupModel } from '../groups/group-model.js'
-import type { Change, ChangeKind } from '../model/change.js'
-import type { Machine, RebootSignal } from '../model/machine.js'
-import type { Member, PooledMachine } from '../model/member.js'
-import type { PoolSettings, PoolSpec } from '../model/pool.js'
-import type { ClusterRecord } from '../model/record.js'
-import type { Job, JobSpec, RolloutSpec } from '../model/spec.js'
-import type { TaskFacts } from '../model/task.js'
-import type { EffectivePool, PooledNodes } from '../pools/settings.js'
+import type { Finding } from '../findings/finding.ts'
+import type { GroupModel } from '../groups/group-model.ts'
+import type { Change, ChangeKind } from '../model/change.ts'
+import type { Machine, RebootSignal } from '../model/machine.ts'
+import type { Member, PooledMachine } from '../model/member.ts'
+import type { PoolSettings, PoolSpec } from '../model/pool.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import type { Job, JobSpec, RolloutSpec } from '../model/spec.ts'
+import type { TaskFacts } from '../model/task.ts'
+import type { EffectivePool, PooledNodes } from '../pools/settings.ts'
 
 export interface GoalFacts<M extends PooledMachine = Member> extends PooledNodes<M> {
   readonly record: { readonly value: ClusterRecord }

@@ -1,8 +1,8 @@
-import type { Difference } from '../model/difference.js'
-import { type Machine, usualStrategy } from '../model/machine.js'
-import type { Member, Need } from '../model/member.js'
-import type { PoolSettings } from '../model/pool.js'
-import { differences } from '../pools/differences.js'
+import type { Difference } from '../model/difference.ts'
+import { type Machine, usualStrategy } from '../model/machine.ts'
+import type { Member, Need } from '../model/member.ts'
+import type { PoolSettings } from '../model/pool.ts'
+import { differences } from '../pools/differences.ts'
 
 /** Returns the need of a machine that gets these settings, and all in `behind`, with its usual strategy. */
 export function needOf(machine: Machine, wants: PoolSettings, behind: readonly Difference[]): Need {

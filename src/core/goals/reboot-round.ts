@@ -1,9 +1,9 @@
-import { hasRebooted, reachOf } from '../cluster/reach.js'
-import type { Change, ChangeKind } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import { bootIdOf, isOutOfDate, type PooledMachine } from '../model/member.js'
-import { isIncluded, isRolled, type JobSpec } from '../model/spec.js'
-import type { GoalFacts } from './goal.js'
+import { hasRebooted, reachOf } from '../cluster/reach.ts'
+import type { Change, ChangeKind } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { bootIdOf, isOutOfDate, type PooledMachine } from '../model/member.ts'
+import { isIncluded, isRolled, type JobSpec } from '../model/spec.ts'
+import type { GoalFacts } from './goal.ts'
 
 /** The open reboot or replacement of one pool. */
 export interface Round {

@@ -1,12 +1,12 @@
-import { isOwn } from '../change/events.js'
-import { type Finding, warning } from '../findings/finding.js'
-import { type Change, changeIn } from '../model/change.js'
-import type { PooledMachine } from '../model/member.js'
-import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
-import type { ClusterRecord } from '../model/record.js'
-import { settingDifferences } from '../pools/differences.js'
-import type { EffectivePool } from '../pools/settings.js'
-import { isSame } from './last-change.js'
+import { isOwn } from '../change/events.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import { type Change, changeIn } from '../model/change.ts'
+import type { PooledMachine } from '../model/member.ts'
+import { NO_SETTINGS, type PoolSettings } from '../model/pool.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import { settingDifferences } from '../pools/differences.ts'
+import type { EffectivePool } from '../pools/settings.ts'
+import { isSame } from './last-change.ts'
 
 const FIELDS_IN_SPEC = { offerings: 'offering', rootDiskGiB: 'rootDiskGiB', affinityGroups: 'affinityGroups' } as const
 const SETTINGS = Object.keys(FIELDS_IN_SPEC) as RefusedSetting['setting'][]

@@ -1,6 +1,6 @@
-import { changeIn } from '../model/change.js'
-import type { EffectivePool } from '../pools/settings.js'
-import type { GoalFacts } from './goal.js'
+import { changeIn } from '../model/change.ts'
+import type { EffectivePool } from '../pools/settings.ts'
+import type { GoalFacts } from './goal.ts'
 
 /** Hosts can get different files from one release, so a few of them stand for it. */
 const SAMPLED_HOSTS = 5

@@ -1,15 +1,15 @@
 // What an undo gives back to each machine and to each pool.
 
-import { byMachine } from '../change/earlier-settings.js'
-import type { Machine } from '../model/machine.js'
-import { keyOf } from '../model/machine-key.js'
-import type { PooledMachine } from '../model/member.js'
-import { NO_SETTINGS, type PoolSettings, type SettingsChange } from '../model/pool.js'
-import type { LastChange } from '../model/record.js'
-import { settingDifferences } from '../pools/differences.js'
-import { type EffectivePool, over } from '../pools/settings.js'
-import { type Setting, withOnly } from '../pools/stored-pools.js'
-import { isSame } from './last-change.js'
+import { byMachine } from '../change/earlier-settings.ts'
+import type { Machine } from '../model/machine.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { PooledMachine } from '../model/member.ts'
+import { NO_SETTINGS, type PoolSettings, type SettingsChange } from '../model/pool.ts'
+import type { LastChange } from '../model/record.ts'
+import { settingDifferences } from '../pools/differences.ts'
+import { type EffectivePool, over } from '../pools/settings.ts'
+import { type Setting, withOnly } from '../pools/stored-pools.ts'
+import { isSame } from './last-change.ts'
 
 export class WayBack {
   readonly #change: LastChange | undefined

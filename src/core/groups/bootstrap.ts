@@ -1,6 +1,6 @@
-import type { Difference } from '../model/difference.js'
-import { type Machine, reportedBehind } from '../model/machine.js'
-import type { BootstrapRecord } from '../model/record.js'
+import type { Difference } from '../model/difference.ts'
+import { type Machine, reportedBehind } from '../model/machine.ts'
+import type { BootstrapRecord } from '../model/record.ts'
 
 type Stored = Readonly<Record<string, BootstrapRecord>> | undefined
 

@@ -1,4 +1,4 @@
-import type { PoolSettings } from '../model/pool.js'
+import type { PoolSettings } from '../model/pool.ts'
 
 /** The settings with which the provider creates the machines of a group, such as a scale set. Null means unknown. */
 export interface GroupModel {

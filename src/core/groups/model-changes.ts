@@ -1,10 +1,10 @@
-import { attention, type Finding } from '../findings/finding.js'
-import { sayDifferences } from '../model/difference.js'
-import type { Machine } from '../model/machine.js'
-import type { Member } from '../model/member.js'
-import type { PoolSettings } from '../model/pool.js'
-import type { Problem } from '../model/problem.js'
-import { type GroupModel, modelChange } from './group-model.js'
+import { attention, type Finding } from '../findings/finding.ts'
+import { sayDifferences } from '../model/difference.ts'
+import type { Machine } from '../model/machine.ts'
+import type { Member } from '../model/member.ts'
+import type { PoolSettings } from '../model/pool.ts'
+import type { Problem } from '../model/problem.ts'
+import { type GroupModel, modelChange } from './group-model.ts'
 
 interface Group {
   readonly id: string

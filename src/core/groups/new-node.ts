@@ -1,8 +1,8 @@
-import { type Baseline, NO_BASELINE } from '../model/batch.js'
-import { isBeingDeleted, type Machine } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import { awaitsTestPod } from './untested-mark.js'
+import { type Baseline, NO_BASELINE } from '../model/batch.ts'
+import { isBeingDeleted, type Machine } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import { awaitsTestPod } from './untested-mark.ts'
 
 /** The place of an old node in the queue for the new nodes of its group. */
 export interface SpareTurn {

@@ -1,4 +1,4 @@
-import type { NodeChange, NodeRecord } from '../model/node.js'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
 
 /** Its value is the earlier value of `SCALE_DOWN_DISABLED`, and empty if the node had none. */
 export const SPARE_MARK = 'noderoll.io/spare'

@@ -1,4 +1,4 @@
-import type { NodeChange, NodeRecord } from '../model/node.js'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
 
 /** A new node joins without a cordon. This annotation shows that noderoll has cordoned it until its test pod passes. */
 export const UNTESTED_MARK = 'noderoll.io/untested'

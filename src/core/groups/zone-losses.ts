@@ -1,7 +1,7 @@
-import type { Change } from '../model/change.js'
-import { isBeingDeleted } from '../model/machine.js'
-import type { Member } from '../model/member.js'
-import { counted } from '../text/lists.js'
+import type { Change } from '../model/change.ts'
+import { isBeingDeleted } from '../model/machine.ts'
+import type { Member } from '../model/member.ts'
+import { counted } from '../text/lists.ts'
 
 /** Counts the nodes in each zone, for the groups with several zones whose machines noderoll replaces. */
 export function nodesByZone(members: readonly Member[]): NonNullable<Change['zoneNodes']> {

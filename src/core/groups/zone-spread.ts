@@ -1,6 +1,6 @@
-import { isBeingDeleted, type Machine } from '../model/machine.js'
-import { isOutOfDate, type Member, nameOf } from '../model/member.js'
-import type { Fleet } from '../pools/budget.js'
+import { isBeingDeleted, type Machine } from '../model/machine.ts'
+import { isOutOfDate, type Member, nameOf } from '../model/member.ts'
+import type { Fleet } from '../pools/budget.ts'
 
 export interface Zone {
   /** `''` stands for the machines from the time before the group had zones. */

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../model/node.js'
+import type { NodeRecord } from '../model/node.ts'
 
 /** Returns a Node as an entry in a spec's list of hosts: `name=address`, or only the name if it has no IP address. */
 export function hostEntryOf({ name, addresses }: Pick<NodeRecord, 'name' | 'addresses'>): string {

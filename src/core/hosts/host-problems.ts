@@ -1,13 +1,13 @@
-import { reachOf } from '../cluster/reach.js'
-import type { Change } from '../model/change.js'
-import { type ClusterNodes, isNamedIn, type Member } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Problem } from '../model/problem.js'
-import { isRolled, type JobSpec } from '../model/spec.js'
-import { type Identity, identityAmong, sayIdentity } from './identity.js'
-import { guessesWithoutNode, type Inventory } from './inventory.js'
-import { isSilentWorker } from './silent-worker.js'
-import { nodesOfHosts } from './whole-hosts.js'
+import { reachOf } from '../cluster/reach.ts'
+import type { Change } from '../model/change.ts'
+import { type ClusterNodes, isNamedIn, type Member } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Problem } from '../model/problem.ts'
+import { isRolled, type JobSpec } from '../model/spec.ts'
+import { type Identity, identityAmong, sayIdentity } from './identity.ts'
+import { guessesWithoutNode, type Inventory } from './inventory.ts'
+import { isSilentWorker } from './silent-worker.ts'
+import { nodesOfHosts } from './whole-hosts.ts'
 
 interface HostsFacts extends ClusterNodes {
   readonly nodes: readonly NodeRecord[]

@@ -1,5 +1,5 @@
-import type { HostFacts } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
+import type { HostFacts } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
 
 /** Whether a host is the Node that its name or address suggests. */
 export type Identity =

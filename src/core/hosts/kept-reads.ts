@@ -1,13 +1,13 @@
-import type { Change } from '../model/change.js'
-import { groupBy } from '../model/group-by.js'
-import { parseHolder } from '../model/holder.js'
-import { type Machine, TYPE_ORDER } from '../model/machine.js'
-import { keyOf } from '../model/machine-key.js'
-import { isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Inventory } from './inventory.js'
-import { matchHosts } from './match-hosts.js'
-import { serversOn } from './servers.js'
+import type { Change } from '../model/change.ts'
+import { groupBy } from '../model/group-by.ts'
+import { parseHolder } from '../model/holder.ts'
+import { type Machine, TYPE_ORDER } from '../model/machine.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { isMarked } from '../model/marks.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Inventory } from './inventory.ts'
+import { matchHosts } from './match-hosts.ts'
+import { serversOn } from './servers.ts'
 
 /** What the cluster showed about a host before noderoll read the host. */
 export interface HostStamp {

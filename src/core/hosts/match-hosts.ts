@@ -1,5 +1,5 @@
-import { groupPairs } from '../model/group-by.js'
-import type { NodeRecord } from '../model/node.js'
+import { groupPairs } from '../model/group-by.ts'
+import type { NodeRecord } from '../model/node.ts'
 
 /** A machine, or an entry of an inventory. */
 export interface Addressed {

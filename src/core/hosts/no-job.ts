@@ -1,6 +1,6 @@
-import { type Finding, refusal } from '../findings/finding.js'
-import type { Machine } from '../model/machine.js'
-import type { RolloutSpec } from '../model/spec.js'
+import { type Finding, refusal } from '../findings/finding.ts'
+import type { Machine } from '../model/machine.ts'
+import type { RolloutSpec } from '../model/spec.ts'
 
 const NAME_A_JOB = 'add --task patch or --reboot, or set one of the fields task, reboot and machines.release'
 

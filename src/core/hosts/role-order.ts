@@ -1,6 +1,6 @@
-import type { How } from '../model/batch.js'
-import { type MachineType, TYPE_ORDER } from '../model/machine.js'
-import { type Member, roleOf } from '../model/member.js'
+import type { How } from '../model/batch.ts'
+import { type MachineType, TYPE_ORDER } from '../model/machine.ts'
+import { type Member, roleOf } from '../model/member.ts'
 
 /** The recovery of a host installs the new versions, so it must wait for the earlier roles (KTRW-04). */
 export function waitsForRole({ machine }: Member, role: MachineType): boolean {

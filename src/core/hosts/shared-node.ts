@@ -1,9 +1,9 @@
-import type { How } from '../model/batch.js'
-import { stopsWholeHost } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import type { Member } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import { waitsForRole } from './role-order.js'
+import type { How } from '../model/batch.ts'
+import { stopsWholeHost } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import type { Member } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { waitsForRole } from './role-order.ts'
 
 /**
  * Only the last role of a host counts its Node. An earlier role gets the Node for its own change, so that noderoll

@@ -1,6 +1,6 @@
-import { isMarked } from '../model/marks.js'
-import type { Member } from '../model/member.js'
-import { serversOn } from './servers.js'
+import { isMarked } from '../model/marks.ts'
+import type { Member } from '../model/member.ts'
+import { serversOn } from './servers.ts'
 
 /**
  * True for a worker host that noderoll cannot read, and that the change has not touched. It counts like a Node that is

@@ -1,6 +1,6 @@
-import type { Machine } from '../model/machine.js'
-import type { ClusterNodes, PooledMachine } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
+import type { Machine } from '../model/machine.ts'
+import type { ClusterNodes, PooledMachine } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
 
 /** Returns the Node of each host, by the name of the host. Only one role of a host has the Node itself. */
 export function nodesOfHosts({ members }: ClusterNodes<PooledMachine>): Map<string, NodeRecord> {

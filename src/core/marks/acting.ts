@@ -1,11 +1,11 @@
-import { isExcluded } from '../drain/routes.js'
-import type { BatchJob } from '../model/batch.js'
-import { isMarked } from '../model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
-import { rulesOf } from '../strategies/rules.js'
-import { EXCLUDED } from './exclusion.js'
-import { actingAnnotation, attemptAnnotation, MARK_KEYS } from './marks.js'
-import { NOTHING, ownMark, type Transition, type Writer } from './transition.js'
+import { isExcluded } from '../drain/routes.ts'
+import type { BatchJob } from '../model/batch.ts'
+import { isMarked } from '../model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.ts'
+import { rulesOf } from '../strategies/rules.ts'
+import { EXCLUDED } from './exclusion.ts'
+import { actingAnnotation, attemptAnnotation, MARK_KEYS } from './marks.ts'
+import { NOTHING, ownMark, type Transition, type Writer } from './transition.ts'
 
 /** Writes `noderoll.io/acting` and the current boot id right before the stop, to detect a restart later (CKS-21). */
 export function writeActing(

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../model/node.js'
-import { sayNames } from '../text/lists.js'
+import type { NodeRecord } from '../model/node.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** It only steers the scheduler. A pod that fits nowhere else still gets the node, so a leftover blocks nothing. */
 export const AVOID_TAINT = { key: 'noderoll.io/avoid', effect: 'PreferNoSchedule' } as const

@@ -1,5 +1,5 @@
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { additions, priors } from './additions.js'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { additions, priors } from './additions.ts'
 
 /** Lists the annotations that protect a canary, as `KEY=EARLIER VALUE`, or as `KEY` if the node had none. */
 export const CANARY_MARK = 'noderoll.io/canary'

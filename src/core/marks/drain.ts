@@ -7,12 +7,12 @@ import {
   FILES_MARK,
   filesLeftOn,
   isKeptForDoubt,
-} from '../model/drain-mark.js'
-import { isMarked } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { bounded } from '../text/lists.js'
-import { additions, priors } from './additions.js'
-import { clearMarksChange } from './marks.js'
+} from '../model/drain-mark.ts'
+import { isMarked } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { bounded } from '../text/lists.ts'
+import { additions, priors } from './additions.ts'
+import { clearMarksChange } from './marks.ts'
 
 /**
  * - `done`: the node stays cordoned, and keeps nothing else.

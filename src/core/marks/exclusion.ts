@@ -1,9 +1,9 @@
-import { isExcluded } from '../drain/routes.js'
-import type { Added } from '../model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.js'
-import { noticeAnnotation } from '../notices/hand-over.js'
-import { priors } from './additions.js'
-import { attemptAnnotation, MARK_KEYS } from './marks.js'
+import { isExcluded } from '../drain/routes.ts'
+import type { Added } from '../model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.ts'
+import { noticeAnnotation } from '../notices/hand-over.ts'
+import { priors } from './additions.ts'
+import { attemptAnnotation, MARK_KEYS } from './marks.ts'
 
 export const EXCLUDED: Readonly<Record<string, string>> = { [EXCLUDE_FROM_LOAD_BALANCERS]: '' }
 

@@ -1,8 +1,8 @@
-import { type MarkAfterDrain, returningOf, withLastEvictions } from '../drain/returning.js'
-import { union } from '../model/change.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import { attemptAnnotation, MARK_KEYS } from './marks.js'
+import { type MarkAfterDrain, returningOf, withLastEvictions } from '../drain/returning.ts'
+import { union } from '../model/change.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { attemptAnnotation, MARK_KEYS } from './marks.ts'
 
 /** noderoll cannot read a much longer annotation. */
 const LONGEST_MARK = 7_000

@@ -1,6 +1,6 @@
-import { isSameRollout } from '../model/holder.js'
-import type { NodeRecord } from '../model/node.js'
-import type { ReleaseDecision } from '../safety/release.js'
+import { isSameRollout } from '../model/holder.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { ReleaseDecision } from '../safety/release.ts'
 
 /** Explains why a node has noderoll's annotations. `working` is the running rollout, or null. */
 export function whyMarked(

@@ -1,8 +1,8 @@
-import { withoutClaims } from '../drain/claims.js'
-import type { ActingMark, Added, AttemptMark, FailureMark, QuarantineMark } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { handOverToNotice } from '../notices/hand-over.js'
-import { NOTHING_ADDED, priors } from './additions.js'
+import { withoutClaims } from '../drain/claims.ts'
+import type { ActingMark, Added, AttemptMark, FailureMark, QuarantineMark } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { handOverToNotice } from '../notices/hand-over.ts'
+import { NOTHING_ADDED, priors } from './additions.ts'
 
 /** Keys of the annotations that noderoll writes on nodes. docs/contributors/internals.md explains them. */
 export const MARK_KEYS = {

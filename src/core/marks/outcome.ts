@@ -1,11 +1,11 @@
-import type { Baseline, BatchJob } from '../model/batch.js'
-import { type Added, type FailureMark, isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
-import { whyUnfitForPods } from '../safety/fit-for-pods.js'
-import { additions, NOTHING_ADDED } from './additions.js'
-import { cordonAgain } from './cordon.js'
-import { attemptAnnotation, clearMarksChange, failureAnnotation, MARK_KEYS, ownCordonMark } from './marks.js'
-import { LONGEST_REASON, NOTHING, refuseAnotherMachine, type Transition, type Writer } from './transition.js'
+import type { Baseline, BatchJob } from '../model/batch.ts'
+import { type Added, type FailureMark, isMarked } from '../model/marks.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { whyUnfitForPods } from '../safety/fit-for-pods.ts'
+import { additions, NOTHING_ADDED } from './additions.ts'
+import { cordonAgain } from './cordon.ts'
+import { attemptAnnotation, clearMarksChange, failureAnnotation, MARK_KEYS, ownCordonMark } from './marks.ts'
+import { LONGEST_REASON, NOTHING, refuseAnotherMachine, type Transition, type Writer } from './transition.ts'
 
 /** Keeps a node cordoned until it is verified, even if a client uncordons it or its Node is created again (B11). */
 export function keepCordoned(node: NodeRecord, job: BatchJob, writer: Writer): Transition {

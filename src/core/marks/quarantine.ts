@@ -1,10 +1,10 @@
-import { withSpentClaims } from '../drain/claims.js'
-import { isSameRollout } from '../model/holder.js'
-import type { AttemptMark, QuarantineMark } from '../model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.js'
-import { NOTHING_ADDED, priors } from './additions.js'
-import { attemptAnnotation, MARK_KEYS, ownCordonMark, quarantineAnnotation } from './marks.js'
-import { LONGEST_REASON, NOTHING, type Transition } from './transition.js'
+import { withSpentClaims } from '../drain/claims.ts'
+import { isSameRollout } from '../model/holder.ts'
+import type { AttemptMark, QuarantineMark } from '../model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.ts'
+import { NOTHING_ADDED, priors } from './additions.ts'
+import { attemptAnnotation, MARK_KEYS, ownCordonMark, quarantineAnnotation } from './marks.ts'
+import { LONGEST_REASON, NOTHING, type Transition } from './transition.ts'
 
 /** Puts a node of this batch in quarantine, because its drain cannot finish. The node stays cordoned. */
 export function quarantine(node: NodeRecord, token: string, mark: QuarantineMark): Transition {

@@ -1,7 +1,7 @@
-import type { BatchJob, BatchNode } from '../model/batch.js'
-import type { AttemptMark } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { isSameMachine } from '../safety/verify.js'
+import type { BatchJob, BatchNode } from '../model/batch.ts'
+import type { AttemptMark } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { isSameMachine } from '../safety/verify.ts'
 
 export type Refused = { readonly kind: 'refused'; readonly why: string }
 

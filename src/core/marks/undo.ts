@@ -1,10 +1,10 @@
-import type { BatchJob, BatchNode } from '../model/batch.js'
-import { type Machine, sayPower } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { usualRules } from '../strategies/rules.js'
-import { clearMarksChange } from './marks.js'
-import { backToQuarantineChange } from './quarantine.js'
+import type { BatchJob, BatchNode } from '../model/batch.ts'
+import { type Machine, sayPower } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { usualRules } from '../strategies/rules.ts'
+import { clearMarksChange } from './marks.ts'
+import { backToQuarantineChange } from './quarantine.ts'
 
 export interface Undo {
   /**

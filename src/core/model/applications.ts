@@ -1,5 +1,5 @@
-import type { Remedy } from '../findings/remedy.js'
-import type { WorkloadId } from './workload-state.js'
+import type { Remedy } from '../findings/remedy.ts'
+import type { WorkloadId } from './workload-state.ts'
 
 /** What the applications have gone through in one rollout. Each list has at most 100 entries. */
 export interface Applications extends Aftermath {

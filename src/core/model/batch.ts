@@ -1,9 +1,9 @@
-import { sayNames } from '../text/lists.js'
-import { type Machine, type MachineType, type StrategyName, stopsWholeHost } from './machine.js'
-import type { AttemptMark } from './marks.js'
-import type { Member } from './member.js'
-import type { VerifiedOffer } from './offer.js'
-import type { MaxUnavailable, PoolSettings } from './pool.js'
+import { sayNames } from '../text/lists.ts'
+import { type Machine, type MachineType, type StrategyName, stopsWholeHost } from './machine.ts'
+import type { AttemptMark } from './marks.ts'
+import type { Member } from './member.ts'
+import type { VerifiedOffer } from './offer.ts'
+import type { MaxUnavailable, PoolSettings } from './pool.ts'
 
 /**
  * What a batch does with a node.

@@ -1,4 +1,4 @@
-import type { LabelSelector } from './pods.js'
+import type { LabelSelector } from './pods.ts'
 
 type Requirement = LabelSelector['matchExpressions'][number]
 

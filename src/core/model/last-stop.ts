@@ -1,7 +1,7 @@
-import type { Remedy } from '../findings/remedy.js'
-import type { Applications } from './applications.js'
-import type { Change } from './change.js'
-import type { OtherCause } from './other-cause.js'
+import type { Remedy } from '../findings/remedy.ts'
+import type { Applications } from './applications.ts'
+import type { Change } from './change.ts'
+import type { OtherCause } from './other-cause.ts'
 
 /** The failure of a step. One that concerns the whole rollout has the cluster as its node. */
 export interface NodeFailure {

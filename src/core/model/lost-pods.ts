@@ -1,4 +1,4 @@
-import { counted, sayNames } from '../text/lists.js'
+import { counted, sayNames } from '../text/lists.ts'
 
 /** A workload that ends a successful rollout with fewer available pods than it should have. */
 export interface LostPods {

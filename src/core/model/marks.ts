@@ -1,5 +1,5 @@
-import type { MarkedNotice } from './notice.js'
-import type { Offer } from './offer.js'
+import type { MarkedNotice } from './notice.ts'
+import type { Offer } from './offer.ts'
 
 /** The annotations that noderoll wrote on a node (`noderoll.io/…`), parsed. */
 export interface Marks {

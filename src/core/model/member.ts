@@ -1,7 +1,7 @@
-import type { Difference } from './difference.js'
-import type { Machine, MachineType, StrategyName } from './machine.js'
-import { isOpenToPods, type NodeRecord } from './node.js'
-import type { PoolSettings } from './pool.js'
+import type { Difference } from './difference.ts'
+import type { Machine, MachineType, StrategyName } from './machine.ts'
+import { isOpenToPods, type NodeRecord } from './node.ts'
+import type { PoolSettings } from './pool.ts'
 
 /** `added`: the machine was created with a change, but has not passed a verification. */
 export type Reach = 'touched' | 'added'

@@ -1,8 +1,8 @@
 // A job that only drains nodes (docs/adr/0057). With `to`, it is a move. Without it, it is a maintenance.
 
-import type { SomeNodes } from './nodes-so-far.js'
-import type { TestPodSettings } from './test-pod.js'
-import type { WorkloadId } from './workload-state.js'
+import type { SomeNodes } from './nodes-so-far.ts'
+import type { TestPodSettings } from './test-pod.ts'
+import type { WorkloadId } from './workload-state.ts'
 
 /** The provider of a drain. It shows each Node as a machine that always runs. */
 export const NODES_PROVIDER = 'nodes'

@@ -1,6 +1,6 @@
-import type { Size } from './machine.js'
-import type { MachineKey } from './machine-key.js'
-import type { NodeTest } from './test-pod.js'
+import type { Size } from './machine.ts'
+import type { MachineKey } from './machine-key.ts'
+import type { NodeTest } from './test-pod.ts'
 
 /**
  * What a node offered before its change, or what the old nodes of a group have in common. A node is back in service

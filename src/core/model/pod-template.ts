@@ -1,5 +1,5 @@
-import type { PodRecord } from './pods.js'
-import type { WorkloadId } from './workload-state.js'
+import type { PodRecord } from './pods.ts'
+import type { WorkloadId } from './workload-state.ts'
 
 /** A Deployment, StatefulSet, CronJob or unfinished Job. */
 export interface PodTemplate {

@@ -1,8 +1,8 @@
-import type { LostData } from '../findings/lost-data.js'
-import type { FleetView, PoolCounts, Skip } from './batch.js'
-import type { ChangeDescription } from './description.js'
-import type { Hold } from './hold.js'
-import type { LostPods } from './lost-pods.js'
+import type { LostData } from '../findings/lost-data.ts'
+import type { FleetView, PoolCounts, Skip } from './batch.ts'
+import type { ChangeDescription } from './description.ts'
+import type { Hold } from './hold.ts'
+import type { LostPods } from './lost-pods.ts'
 
 export type NodeStep =
   | 'waiting'

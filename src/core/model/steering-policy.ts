@@ -1,5 +1,5 @@
-import type { Gate } from './gate.js'
-import type { MaxUnavailable } from './pool.js'
+import type { Gate } from './gate.ts'
+import type { MaxUnavailable } from './pool.ts'
 
 export interface Stage {
   /** Null means all remaining nodes of the pool. */

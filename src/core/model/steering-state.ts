@@ -1,6 +1,6 @@
-import type { Remedy } from '../findings/remedy.js'
-import type { BatchNode } from './batch.js'
-import type { OtherCause } from './other-cause.js'
+import type { Remedy } from '../findings/remedy.ts'
+import type { BatchNode } from './batch.ts'
+import type { OtherCause } from './other-cause.ts'
 
 export interface Approval {
   readonly stage: string

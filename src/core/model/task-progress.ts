@@ -1,6 +1,6 @@
-import type { Change } from './change.js'
-import { keyOf } from './machine-key.js'
-import type { Task } from './task.js'
+import type { Change } from './change.ts'
+import { keyOf } from './machine-key.ts'
+import type { Task } from './task.ts'
 
 /**
  * What an open task stores for a host in `Change.due`. These words are stored, so never change them.

@@ -1,4 +1,4 @@
-import type { MachineType, RebootSignal } from './machine.js'
+import type { MachineType, RebootSignal } from './machine.ts'
 
 /** The tasks that ship with noderoll. Each is a folder in `recipes`. */
 export const RECIPES = ['patch', 'kubeadm'] as const

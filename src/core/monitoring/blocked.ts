@@ -1,7 +1,7 @@
-import { isEnded, type Progress, sayStep } from '../model/progress.js'
-import { sayReasons } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import type { Timing } from './timing.js'
+import { isEnded, type Progress, sayStep } from '../model/progress.ts'
+import { sayReasons } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import type { Timing } from './timing.ts'
 
 /** One cause often blocks many nodes in a row. */
 const QUIET_MS = 30 * 60_000

@@ -1,6 +1,6 @@
-import type { StateNow } from '../model/applications.js'
-import type { ClusterState } from '../model/record.js'
-import { sayNames } from '../text/lists.js'
+import type { StateNow } from '../model/applications.ts'
+import type { ClusterState } from '../model/record.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** The stored state is only about the nodes, and its word `Running` would suggest that a rollout runs. */
 export function sayCluster(state: ClusterState, applications?: StateNow): string {

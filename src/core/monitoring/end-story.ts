@@ -1,12 +1,12 @@
-import type { NodeAccount } from '../account/account.js'
-import { sayAccount, sayAccountReason } from '../account/say.js'
-import type { TestedNodes } from '../model/test-pod.js'
-import { sayTestedNodes } from '../offer/tested-nodes.js'
-import { applicationLines, hasHarm } from '../outages/application-lines.js'
-import { waysOnOf } from '../remedies/again.js'
-import { drainVerdictLines, sayDrained, waysAfterDone, waysAfterDrain } from '../remedies/of-drain.js'
-import { type Ended, type Stop, stopOf } from '../remedies/stop.js'
-import { sayTimeSpan } from '../time/time-span.js'
+import type { NodeAccount } from '../account/account.ts'
+import { sayAccount, sayAccountReason } from '../account/say.ts'
+import type { TestedNodes } from '../model/test-pod.ts'
+import { sayTestedNodes } from '../offer/tested-nodes.ts'
+import { applicationLines, hasHarm } from '../outages/application-lines.ts'
+import { waysOnOf } from '../remedies/again.ts'
+import { drainVerdictLines, sayDrained, waysAfterDone, waysAfterDrain } from '../remedies/of-drain.ts'
+import { type Ended, type Stop, stopOf } from '../remedies/stop.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
 
 /** A cancel is told like any other stop. */
 export function stopOfCancel(ended: Ended): Stop {

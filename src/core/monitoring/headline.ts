@@ -1,9 +1,9 @@
-import { leftToRoll, type PoolCounts } from '../model/batch.js'
-import type { ChangeDescription } from '../model/description.js'
-import { butLostPods } from '../model/lost-pods.js'
-import { isEnded, type Progress } from '../model/progress.js'
-import { wordsFor } from '../text/job-words.js'
-import { counted } from '../text/lists.js'
+import { leftToRoll, type PoolCounts } from '../model/batch.ts'
+import type { ChangeDescription } from '../model/description.ts'
+import { butLostPods } from '../model/lost-pods.ts'
+import { isEnded, type Progress } from '../model/progress.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { counted } from '../text/lists.ts'
 
 /** Summarizes the progress, for example `rolling worker, 10 nodes in progress, 30 done, 260 to go`. */
 export function headline(progress: Progress, hasBars = false): string {

@@ -1,8 +1,8 @@
-import type { EndpointUse } from '../access/endpoints.js'
-import type { NodeAccount } from '../account/account.js'
-import type { Applications } from '../model/applications.js'
-import type { ChangeDescription } from '../model/description.js'
-import type { EVENTS, Subscription } from '../model/subscription.js'
+import type { EndpointUse } from '../access/endpoints.ts'
+import type { NodeAccount } from '../account/account.ts'
+import type { Applications } from '../model/applications.ts'
+import type { ChangeDescription } from '../model/description.ts'
+import type { EVENTS, Subscription } from '../model/subscription.ts'
 
 export interface Notification {
   readonly kind: 'rollout' | 'notice'

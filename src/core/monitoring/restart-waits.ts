@@ -1,5 +1,5 @@
-import type { EtcdView, Health } from '../model/etcd.js'
-import type { Machine } from '../model/machine.js'
+import type { EtcdView, Health } from '../model/etcd.ts'
+import type { Machine } from '../model/machine.ts'
 
 /** For this long, it is normal that a restarted host or server does not respond. Later, people see the error. */
 const USUAL_RESTART_MS = 180_000

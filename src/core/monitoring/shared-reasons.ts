@@ -1,8 +1,8 @@
 // Nodes with the same reason share a line.
 
-import type { Skip } from '../model/batch.js'
-import type { NodeProgress } from '../model/progress.js'
-import { sayNames } from '../text/lists.js'
+import type { Skip } from '../model/batch.ts'
+import type { NodeProgress } from '../model/progress.ts'
+import { sayNames } from '../text/lists.ts'
 
 type Reason = Pick<Skip, 'name' | 'why'>
 

@@ -1,5 +1,5 @@
-import { SPEC_OPTION, withSpec } from '../findings/reader.js'
-import { mentions } from '../text/sentences.js'
+import { SPEC_OPTION, withSpec } from '../findings/reader.ts'
+import { mentions } from '../text/sentences.ts'
 
 /** Completes the commands in a notification. A rollout that a Schedule or a program has started has no file. */
 export function withSpecFile(lines: readonly string[], file: unknown): readonly string[] {

@@ -1,11 +1,11 @@
 // At 1366 by 900, the first screen of Temporal's Web UI has room for 21 lines of about 56 characters.
 // The gap between two paragraphs takes two lines.
 
-import type { Reader } from '../findings/reader.js'
-import { adviceOf } from '../findings/remedy.js'
-import type { Stop } from '../remedies/stop.js'
-import { shownWays } from '../remedies/ways-out.js'
-import { inWebUi, printableLine } from '../text/printable.js'
+import type { Reader } from '../findings/reader.ts'
+import { adviceOf } from '../findings/remedy.ts'
+import type { Stop } from '../remedies/stop.ts'
+import { shownWays } from '../remedies/ways-out.ts'
+import { inWebUi, printableLine } from '../text/printable.ts'
 
 /** The Web UI keeps each line break. Markdown's own, with two spaces, would count twice. */
 const LINE_BREAK = '\n'

@@ -1,6 +1,6 @@
-import type { Hold } from '../model/hold.js'
-import { isEnded, type NodeStep, type Progress } from '../model/progress.js'
-import { MAY_BE_OFF } from './steps.js'
+import type { Hold } from '../model/hold.ts'
+import { isEnded, type NodeStep, type Progress } from '../model/progress.ts'
+import { MAY_BE_OFF } from './steps.ts'
 
 /** The upper bounds of the histogram of step durations. Running rollouts carry their counts, so do not change them. */
 export const BUCKET_SECONDS = [1, 5, 15, 30, 60, 120, 300, 600, 1200, 3600] as const

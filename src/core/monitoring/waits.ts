@@ -1,5 +1,5 @@
-import { type Hold, sayMoment } from '../model/hold.js'
-import type { Progress } from '../model/progress.js'
+import { type Hold, sayMoment } from '../model/hold.ts'
+import type { Progress } from '../model/progress.ts'
 
 const WAYS_ON: Readonly<Partial<Record<Hold['kind'], string>>> = { pause: 'continue', approval: 'approve' }
 

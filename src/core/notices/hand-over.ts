@@ -1,6 +1,6 @@
-import type { Added, NoticeMark } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { NOTICE_MARK } from '../model/notice.js'
+import type { Added, NoticeMark } from '../model/marks.ts'
+import type { NodeChange, NodeRecord } from '../model/node.ts'
+import { NOTICE_MARK } from '../model/notice.ts'
 
 export function noticeAnnotation(mark: NoticeMark | null): Readonly<Record<string, string | null>> {
   return { [NOTICE_MARK]: mark === null ? null : JSON.stringify(mark) }

@@ -1,11 +1,11 @@
-import { hasEtcdMember } from '../cluster/etcd-members.js'
-import { expectedVoters } from '../cluster/quorum.js'
-import type { Batch } from '../model/batch.js'
-import { isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
-import { NO_SETTINGS } from '../model/pool.js'
-import { sayReadiness } from '../offer/faults.js'
-import { type PreflightFacts, quorumHoldups } from '../safety/preflight.js'
+import { hasEtcdMember } from '../cluster/etcd-members.ts'
+import { expectedVoters } from '../cluster/quorum.ts'
+import type { Batch } from '../model/batch.ts'
+import { isMarked } from '../model/marks.ts'
+import type { NodeRecord } from '../model/node.ts'
+import { NO_SETTINGS } from '../model/pool.ts'
+import { sayReadiness } from '../offer/faults.ts'
+import { type PreflightFacts, quorumHoldups } from '../safety/preflight.ts'
 
 export function isOfControlPlane(node: NodeRecord): boolean {
   return node.controlPlane || hasEtcdMember(node)

@@ -1,8 +1,8 @@
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import type { PodRecord } from '../model/pods.js'
-import { faultsOf } from '../offer/faults.js'
-import { markedNotice } from './notice-mark.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { faultsOf } from '../offer/faults.ts'
+import { markedNotice } from './notice-mark.ts'
 
 /** False if the notice does not keep the node out of service, for example because an operator has uncordoned it. */
 export function needsVerification(node: NodeRecord, id: string): boolean {

@@ -1,6 +1,6 @@
-import type { NodeRecord } from '../model/node.js'
-import { NOTICE_CONDITION, type Notice, needsDrain, takesNodeDown } from '../model/notice.js'
-import { markedNotice } from './notice-mark.js'
+import type { NodeRecord } from '../model/node.ts'
+import { NOTICE_CONDITION, type Notice, needsDrain, takesNodeDown } from '../model/notice.ts'
+import { markedNotice } from './notice-mark.ts'
 
 /** Returns a notice as the agent reports it now. Null if its event has ended, is cancelled or is postponed. */
 export function currentNotice({ notices }: NodeRecord, known: Notice): Notice | null {

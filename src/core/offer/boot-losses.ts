@@ -1,7 +1,7 @@
-import { byCause } from '../findings/by-cause.js'
-import { type Finding, warning } from '../findings/finding.js'
-import { asOperand } from '../text/shell-word.js'
-import type { HostState } from './host-offer.js'
+import { byCause } from '../findings/by-cause.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import { asOperand } from '../text/shell-word.ts'
+import type { HostState } from './host-offer.ts'
 
 /** Names what would stop the rollout after a reboot. It only warns, because a script can start or mount these. */
 export function bootLossWarnings(states: ReadonlyMap<string, HostState>, mayLose: readonly string[] = []): Finding[] {

@@ -1,5 +1,5 @@
-import type { HostOffer } from '../model/offer.js'
-import { asOperand } from '../text/shell-word.js'
+import type { HostOffer } from '../model/offer.ts'
+import { asOperand } from '../text/shell-word.ts'
 
 /**
  * - `restarted`: it runs, but has crashed a moment ago. A crash loop mostly looks like this.

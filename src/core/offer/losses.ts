@@ -1,12 +1,12 @@
-import { type Remedy, risky } from '../findings/remedy.js'
-import { union } from '../model/change.js'
-import type { Machine } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { sizeInName } from '../program/size-name.js'
-import { isServing } from '../workloads/pod-health.js'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { union } from '../model/change.ts'
+import type { Machine } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { sizeInName } from '../program/size-name.ts'
+import { isServing } from '../workloads/pod-health.ts'
 import {
   APPS_KINDS,
   isDaemonSet,
@@ -15,10 +15,10 @@ import {
   sayUnready,
   type Workload,
   workloadOf,
-} from '../workloads/workload.js'
-import { type HostLoss, hostOfferWith } from './host-offer.js'
-import { staticPodsOf } from './offer-of-node.js'
-import { labelsOf, selectsNode, untolerated } from './placement.js'
+} from '../workloads/workload.ts'
+import { type HostLoss, hostOfferWith } from './host-offer.ts'
+import { staticPodsOf } from './offer-of-node.ts'
+import { labelsOf, selectsNode, untolerated } from './placement.ts'
 
 /** Something that a node offered before its change, and does not offer now. */
 export type Loss = {

@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import { podName } from '../model/pods.js'
-import { boundedOffer, oncePerKey } from './offer-of-node.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import { podName } from '../model/pods.ts'
+import { boundedOffer, oncePerKey } from './offer-of-node.ts'
 
 /**
  * Returns what a new node of a group must offer: what its old `nodes` have in common. `sample` has the offers of some

@@ -1,9 +1,9 @@
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { Replicas, WorkloadId } from '../model/workload-state.js'
-import { partsOf } from '../workloads/workload.js'
-import { labelsOf, selectsNode, untolerated } from './placement.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { Replicas, WorkloadId } from '../model/workload-state.ts'
+import { partsOf } from '../workloads/workload.ts'
+import { labelsOf, selectsNode, untolerated } from './placement.ts'
 
 const LONGEST_PATIENCE_SECONDS = 60
 

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../model/node.js'
-import { type LabelSelector, type PodRecord, selectsLabels, tolerates } from '../model/pods.js'
+import type { NodeRecord } from '../model/node.ts'
+import { type LabelSelector, type PodRecord, selectsLabels, tolerates } from '../model/pods.ts'
 
 /** The rules by which a pod or a pod template chooses its nodes. */
 export type Placement = Pick<PodRecord, 'nodeTerms' | 'tolerations'>

@@ -1,5 +1,5 @@
-import type { Remedy } from '../findings/remedy.js'
-import type { NodeRecord } from '../model/node.js'
+import type { Remedy } from '../findings/remedy.ts'
+import type { NodeRecord } from '../model/node.ts'
 import {
   type ClusterDns,
   type NodeTest,
@@ -7,7 +7,7 @@ import {
   type PodCheck,
   type Probe,
   type TestPodState,
-} from '../model/test-pod.js'
+} from '../model/test-pod.ts'
 
 const MOST_DNS_PODS = 3
 const LONGEST_REASON = 300

@@ -1,7 +1,7 @@
-import type { Machine, Size } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import { sizeInName } from '../program/size-name.js'
+import type { Machine, Size } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import { sizeInName } from '../program/size-name.ts'
 
 /** The reported memory of an unchanged machine can differ by this fraction from boot to boot. */
 const SAME_MEMORY = 0.01

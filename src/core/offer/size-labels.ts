@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { isFinished, workloadOf } from '../workloads/workload.js'
-import { labelsOf, selectsNode } from './placement.js'
+import type { NodeRecord } from '../model/node.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { isFinished, workloadOf } from '../workloads/workload.ts'
+import { labelsOf, selectsNode } from './placement.ts'
 
 type Labels = NodeRecord['labels']
 

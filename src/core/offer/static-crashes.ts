@@ -1,7 +1,7 @@
-import type { PodRecord } from '../model/pods.js'
-import { mayCrashAgain, type Timing } from '../workloads/pod-health.js'
-import type { Loss } from './losses.js'
-import { ownNameOf } from './offer-of-node.js'
+import type { PodRecord } from '../model/pods.ts'
+import { mayCrashAgain, type Timing } from '../workloads/pod-health.ts'
+import type { Loss } from './losses.ts'
+import { ownNameOf } from './offer-of-node.ts'
 
 export interface CrashWatch extends Timing {
   readonly nowMs: number

@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../model/node.js'
-import type { PodCheck, TestPodState } from '../model/test-pod.js'
-import { patienceSeconds } from './other-causes.js'
-import { failedIn } from './pod-checks.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { PodCheck, TestPodState } from '../model/test-pod.ts'
+import { patienceSeconds } from './other-causes.ts'
+import { failedIn } from './pod-checks.ts'
 
 /** Some networks need minutes after a boot. */
 const UNDO_SECONDS = 180

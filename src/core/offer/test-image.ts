@@ -1,5 +1,5 @@
-import { type Finding, refusal } from '../findings/finding.js'
-import { type Remedy, risky } from '../findings/remedy.js'
+import { type Finding, refusal } from '../findings/finding.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
 
 /** The spec accepts a URL, because rollouts with one have worked, although without their test. */
 export function testImageRefusals(image: string | undefined): Finding[] {

@@ -1,5 +1,5 @@
-import type { NodeTest, TestedNodes } from '../model/test-pod.js'
-import { counted, sayNames } from '../text/lists.js'
+import type { NodeTest, TestedNodes } from '../model/test-pod.ts'
+import { counted, sayNames } from '../text/lists.ts'
 
 const MOST_GAPS = 4
 const MOST_NAMES = 3

@@ -1,5 +1,5 @@
-import type { MachineKey } from '../model/machine-key.js'
-import type { SharedOffer, VerifiedOffer } from '../model/offer.js'
+import type { MachineKey } from '../model/machine-key.ts'
+import type { SharedOffer, VerifiedOffer } from '../model/offer.ts'
 
 /** The characters for the distinct offers of one change, so that the ConfigMap stays small. */
 const LONGEST_OFFERS = 20_000

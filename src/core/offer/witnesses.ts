@@ -1,6 +1,6 @@
-import type { NodeRecord } from '../model/node.js'
-import type { ClusterDns, PodCheck } from '../model/test-pod.js'
-import { NEEDS_DNS_POD, runsLinux } from './pod-checks.js'
+import type { NodeRecord } from '../model/node.ts'
+import type { ClusterDns, PodCheck } from '../model/test-pod.ts'
+import { NEEDS_DNS_POD, runsLinux } from './pod-checks.ts'
 
 /** One node alone may have a fault of its own. */
 const WITNESSES = 2

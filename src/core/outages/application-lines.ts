@@ -1,10 +1,10 @@
-import type { Applications, FailedPod, Outages, PodFailure, WorkloadOutage } from '../model/applications.js'
-import { union } from '../model/change.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { withoutKind } from '../model/workload-state.js'
-import { sayNames } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { isDaemonSet } from '../workloads/workload.js'
+import type { Applications, FailedPod, Outages, PodFailure, WorkloadOutage } from '../model/applications.ts'
+import { union } from '../model/change.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { sayNames } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { isDaemonSet } from '../workloads/workload.ts'
 
 /** Says what the applications have gone through in a rollout that is done. */
 export function applicationLines(applications: Applications | undefined): string[] {

@@ -1,11 +1,11 @@
 // A workload is down if it had a serving pod, still wants one, and has none. Only its pods show that.
 
-import { isDetached } from '../drain/detached.js'
-import { servedWorkload } from '../drain/left-down.js'
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { isPlaceholder, isServing, OPERATOR_SECONDS } from '../workloads/pod-health.js'
-import { isFinished, isOfOperator } from '../workloads/workload.js'
+import { isDetached } from '../drain/detached.ts'
+import { servedWorkload } from '../drain/left-down.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { isPlaceholder, isServing, OPERATOR_SECONDS } from '../workloads/pod-health.ts'
+import { isFinished, isOfOperator } from '../workloads/workload.ts'
 
 /** The oldest outages beyond this number count as not watched. */
 const MOST_SPANS = 20_000

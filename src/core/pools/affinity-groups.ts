@@ -1,5 +1,5 @@
-import type { Machine } from '../model/machine.js'
-import type { PoolSettings } from '../model/pool.js'
+import type { Machine } from '../model/machine.ts'
+import type { PoolSettings } from '../model/pool.ts'
 
 /** Returns the stored affinity groups of a pool. Null if there are none: noderoll then changes no groups (CKS-05). */
 export function recordedGroups({ affinityGroups }: PoolSettings): readonly string[] | null {

@@ -1,6 +1,6 @@
-import type { PoolSelection } from '../cluster/membership.js'
-import type { PooledMachine } from '../model/member.js'
-import { isOpenToPods } from '../model/node.js'
+import type { PoolSelection } from '../cluster/membership.ts'
+import type { PooledMachine } from '../model/member.ts'
+import { isOpenToPods } from '../model/node.ts'
 
 /** Marks the members of worker pools that differ only in their size: neither labels nor taints set their nodes apart. */
 export function withAlikePools(

@@ -1,9 +1,9 @@
-import type { Batch, Position, RunningNode } from '../model/batch.js'
-import { type Member, nameOf } from '../model/member.js'
-import { DRAIN_POOL } from '../model/node-drain.js'
-import type { MaxUnavailable, PoolSpec } from '../model/pool.js'
-import type { ClusterRecord } from '../model/record.js'
-import { counted, sayNames } from '../text/lists.js'
+import type { Batch, Position, RunningNode } from '../model/batch.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import { DRAIN_POOL } from '../model/node-drain.ts'
+import type { MaxUnavailable, PoolSpec } from '../model/pool.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import { counted, sayNames } from '../text/lists.ts'
 
 /** Maximum number of nodes that noderoll rolls at the same time (CKS-09). */
 export const LARGEST_BATCH = 50

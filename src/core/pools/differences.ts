@@ -1,7 +1,7 @@
-import type { Difference, SettingDifference } from '../model/difference.js'
-import { hasOffering, type Machine, reportedBehind } from '../model/machine.js'
-import type { PoolSettings } from '../model/pool.js'
-import { comparableGroups, isInGroups, recordedGroups } from './affinity-groups.js'
+import type { Difference, SettingDifference } from '../model/difference.ts'
+import { hasOffering, type Machine, reportedBehind } from '../model/machine.ts'
+import type { PoolSettings } from '../model/pool.ts'
+import { comparableGroups, isInGroups, recordedGroups } from './affinity-groups.ts'
 
 /**
  * Compares a machine with settings, and adds the other differences in `behind` (CKS-10). Accepts every VM size in

@@ -1,10 +1,10 @@
-import { matchMachines, type PoolSelection } from '../cluster/membership.js'
-import { compareNames } from '../cluster/order.js'
-import { groupPairs } from '../model/group-by.js'
-import { hasOffering, type Machine, type MachineType } from '../model/machine.js'
-import type { PooledMachine } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Selector } from '../model/pool.js'
+import { matchMachines, type PoolSelection } from '../cluster/membership.ts'
+import { compareNames } from '../cluster/order.ts'
+import { groupPairs } from '../model/group-by.ts'
+import { hasOffering, type Machine, type MachineType } from '../model/machine.ts'
+import type { PooledMachine } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Selector } from '../model/pool.ts'
 
 /** Examples: `agentpool`, `example.com/node-pool`, `kops.k8s.io/instancegroup`. */
 const POOL_LABEL = /(pool|(node|instance)-?group)(-?name)?$/i

@@ -1,7 +1,7 @@
-import type { MaxUnavailable, PoolLimits } from '../model/pool.js'
-import type { Problem } from '../model/problem.js'
-import { counted } from '../text/lists.js'
-import { countOf, sayLimit } from './budget.js'
+import type { MaxUnavailable, PoolLimits } from '../model/pool.ts'
+import type { Problem } from '../model/problem.ts'
+import { counted } from '../text/lists.ts'
+import { countOf, sayLimit } from './budget.ts'
 
 /** Converts `minAvailable` to `maxUnavailable` for a pool of this size. Rounds a percentage of available nodes up. */
 export function allowedByMinAvailable(limits: PoolLimits | undefined, machines: number): MaxUnavailable | undefined {

@@ -1,7 +1,7 @@
-import { isBeingDeleted } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import type { Member } from '../model/member.js'
-import { isUnavailable } from './budget.js'
+import { isBeingDeleted } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import type { Member } from '../model/member.ts'
+import { isUnavailable } from './budget.ts'
 
 /** True if a machine has an operation of another client, such as a backup, while its node works. */
 export function isOnlyBusy(member: Member): boolean {

@@ -1,10 +1,10 @@
-import { hasName } from '../cluster/membership.js'
-import { type Finding, refusal, warning } from '../findings/finding.js'
-import type { PoolSpec, Selector } from '../model/pool.js'
-import type { ClusterRecord } from '../model/record.js'
-import { isRolled, type RolloutSpec } from '../model/spec.js'
-import { bounded, counted, sayNames } from '../text/lists.js'
-import { asksAnything, type PooledNodes } from './settings.js'
+import { hasName } from '../cluster/membership.ts'
+import { type Finding, refusal, warning } from '../findings/finding.ts'
+import type { PoolSpec, Selector } from '../model/pool.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import { isRolled, type RolloutSpec } from '../model/spec.ts'
+import { bounded, counted, sayNames } from '../text/lists.ts'
+import { asksAnything, type PooledNodes } from './settings.ts'
 
 /** Which nodes the pools cover. */
 export interface PoolScope {

@@ -1,14 +1,14 @@
 // Lists of machines go stale, and stored pools outlive their spec. A rollout would then miss machines, or resize others.
 
-import { hasName } from '../cluster/membership.js'
-import { type Finding, refusal, warning } from '../findings/finding.js'
-import { isOutOfDate, type Member, nameOf } from '../model/member.js'
-import type { ClusterRecord } from '../model/record.js'
-import { isIncluded, isRolled, type RolloutSpec } from '../model/spec.js'
-import { sayNames } from '../text/lists.js'
-import { isWorkerNode } from './guess-pools.js'
-import { asksAnything, type EffectivePool, type PooledNodes } from './settings.js'
-import { askedSettings } from './stored-pools.js'
+import { hasName } from '../cluster/membership.ts'
+import { type Finding, refusal, warning } from '../findings/finding.ts'
+import { isOutOfDate, type Member, nameOf } from '../model/member.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import { isIncluded, isRolled, type RolloutSpec } from '../model/spec.ts'
+import { sayNames } from '../text/lists.ts'
+import { isWorkerNode } from './guess-pools.ts'
+import { asksAnything, type EffectivePool, type PooledNodes } from './settings.ts'
+import { askedSettings } from './stored-pools.ts'
 
 interface Facts extends PooledNodes {
   readonly record: { readonly value: ClusterRecord }

@@ -1,10 +1,10 @@
 // The ConfigMap stores the pools of each rollout. A change of settings obeys only what a person has asked for in one.
 
-import type { PoolSelection } from '../cluster/membership.js'
-import { HOST_OFFERING, TYPE_ORDER } from '../model/machine.js'
-import { NO_SETTINGS, type PoolSettings, type Selector } from '../model/pool.js'
-import type { ClusterRecord, StoredPool, Unasked } from '../model/record.js'
-import type { Job } from '../model/spec.js'
+import type { PoolSelection } from '../cluster/membership.ts'
+import { HOST_OFFERING, TYPE_ORDER } from '../model/machine.ts'
+import { NO_SETTINGS, type PoolSettings, type Selector } from '../model/pool.ts'
+import type { ClusterRecord, StoredPool, Unasked } from '../model/record.ts'
+import type { Job } from '../model/spec.ts'
 
 const SETTINGS = ['offerings', 'rootDiskGiB', 'affinityGroups'] as const
 

@@ -1,6 +1,6 @@
-import type { PooledMachine } from '../model/member.js'
-import type { MaxUnavailable, PoolLimits } from '../model/pool.js'
-import type { EffectivePool } from './settings.js'
+import type { PooledMachine } from '../model/member.ts'
+import type { MaxUnavailable, PoolLimits } from '../model/pool.ts'
+import type { EffectivePool } from './settings.ts'
 
 /** Gives all worker pools the limit of this one rollout, also the pools that its spec does not name. */
 export function withWorkerLimit(

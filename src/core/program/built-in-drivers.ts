@@ -1,5 +1,5 @@
-import { hetznerAddress, vsphereAddress } from './api-address.js'
-import { LIBVIRT, LOCAL_LIBVIRT, parseLibvirtUri, URI_RULE } from './libvirt-uri.js'
+import { hetznerAddress, vsphereAddress } from './api-address.ts'
+import { LIBVIRT, LOCAL_LIBVIRT, parseLibvirtUri, URI_RULE } from './libvirt-uri.ts'
 
 export const PROXMOX = 'proxmox'
 const PROXMOX_HOST = 'https://pve1:8006'

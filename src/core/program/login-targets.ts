@@ -1,4 +1,4 @@
-import { BUILT_IN_DRIVERS, type BuiltInName, type Variables } from './built-in-drivers.js'
+import { BUILT_IN_DRIVERS, type BuiltInName, type Variables } from './built-in-drivers.ts'
 
 export type LoginTargets = { readonly targets: readonly string[] } | { readonly refusal: string }
 

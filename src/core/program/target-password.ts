@@ -1,4 +1,4 @@
-import type { Problem } from '../model/problem.js'
+import type { Problem } from '../model/problem.ts'
 
 /** A port or an IPv6 address can also stand before an `@` in the path. */
 const PASSWORD = /(:\/\/[^/:[]*:)(?!\d+[/?])\S{1,1000}@/

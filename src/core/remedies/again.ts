@@ -1,13 +1,13 @@
-import type { OpenChange } from '../change/view.js'
-import { withoutStrict } from '../change/view.js'
-import type { Remedy } from '../findings/remedy.js'
-import type { ChangeDescription } from '../model/description.js'
-import type { LastStop } from '../model/last-stop.js'
-import type { JobSpec } from '../model/spec.js'
-import { accessEntryOf } from '../model/task.js'
-import { changesOfStop } from './last-stop.js'
-import { type Ended, type Stop, stopOf } from './stop.js'
-import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
+import type { OpenChange } from '../change/view.ts'
+import { withoutStrict } from '../change/view.ts'
+import type { Remedy } from '../findings/remedy.ts'
+import type { ChangeDescription } from '../model/description.ts'
+import type { LastStop } from '../model/last-stop.ts'
+import type { JobSpec } from '../model/spec.ts'
+import { accessEntryOf } from '../model/task.ts'
+import { changesOfStop } from './last-stop.ts'
+import { type Ended, type Stop, stopOf } from './stop.ts'
+import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.ts'
 
 const LONGEST_COMMAND = 1_000
 const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replace: '--replace' } as const

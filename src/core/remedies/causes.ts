@@ -1,7 +1,7 @@
-import { groupBy } from '../model/group-by.js'
-import type { NodeFailure } from '../model/last-stop.js'
-import { sayNames } from '../text/lists.js'
-import { mentions, withoutFullStop, withoutName } from '../text/sentences.js'
+import { groupBy } from '../model/group-by.ts'
+import type { NodeFailure } from '../model/last-stop.ts'
+import { sayNames } from '../text/lists.ts'
+import { mentions, withoutFullStop, withoutName } from '../text/sentences.ts'
 
 const MOST_CAUSES = 10
 export interface StopCause {

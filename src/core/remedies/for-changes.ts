@@ -1,5 +1,5 @@
-import type { WorkflowCall } from '../findings/reader.js'
-import { type Remedy, risky } from '../findings/remedy.js'
+import type { WorkflowCall } from '../findings/reader.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
 
 export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { undo: true } }
 

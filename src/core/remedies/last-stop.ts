@@ -1,13 +1,13 @@
 // The stored account of a stop, for `status` and the next plan.
 
-import type { Applications, FailedPod, StateNow } from '../model/applications.js'
-import { type Change, union } from '../model/change.js'
-import type { LastStop } from '../model/last-stop.js'
-import { keyOf } from '../model/machine-key.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { ClusterRecord } from '../model/record.js'
-import type { Replicas, WorkloadId } from '../model/workload-state.js'
-import { failedPodLines, sayHarm, stillDown } from '../outages/application-lines.js'
+import type { Applications, FailedPod, StateNow } from '../model/applications.ts'
+import { type Change, union } from '../model/change.ts'
+import type { LastStop } from '../model/last-stop.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { ClusterRecord } from '../model/record.ts'
+import type { Replicas, WorkloadId } from '../model/workload-state.ts'
+import { failedPodLines, sayHarm, stillDown } from '../outages/application-lines.ts'
 
 /** The ConfigMap holds only 1 MiB. */
 const MOST_ENTRIES = 20

@@ -1,15 +1,15 @@
 // What a drain says at its end. It has no open change, so it has neither an undo nor a failure to accept.
 
-import { type Remedy, risky, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
-import type { Applications } from '../model/applications.js'
-import { union } from '../model/change.js'
-import { type DrainAccount, isMove } from '../model/node-drain.js'
-import type { SomeNodes } from '../model/nodes-so-far.js'
-import { withoutKind } from '../model/workload-state.js'
-import { hasHarm } from '../outages/application-lines.js'
-import { counted, sayNames } from '../text/lists.js'
-import { capitalized } from '../text/sentences.js'
-import { sayTimeSpan } from '../time/time-span.js'
+import { type Remedy, risky, SAME_ROLLOUT, safestFirst } from '../findings/remedy.ts'
+import type { Applications } from '../model/applications.ts'
+import { union } from '../model/change.ts'
+import { type DrainAccount, isMove } from '../model/node-drain.ts'
+import type { SomeNodes } from '../model/nodes-so-far.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { hasHarm } from '../outages/application-lines.ts'
+import { counted, sayNames } from '../text/lists.ts'
+import { capitalized } from '../text/sentences.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
 
 const FEW_NODES = 5
 const MOST_IGNORED = 10

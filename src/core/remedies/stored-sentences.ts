@@ -1,9 +1,9 @@
 // Some facts are stored only as text, such as the ConfigMap's key `lastError`. This is the one place that reads them.
 
-import { SPEC_OPTION } from '../findings/reader.js'
-import { type Remedy, SAME_ROLLOUT } from '../findings/remedy.js'
-import type { NodeFailure } from '../model/last-stop.js'
-import type { OtherCause } from '../model/other-cause.js'
+import { SPEC_OPTION } from '../findings/reader.ts'
+import { type Remedy, SAME_ROLLOUT } from '../findings/remedy.ts'
+import type { NodeFailure } from '../model/last-stop.ts'
+import type { OtherCause } from '../model/other-cause.ts'
 
 export function isCancel(lastError: string): boolean {
   return lastError.startsWith('cancelled by ')

@@ -1,7 +1,7 @@
-import type { OpenChange } from '../change/view.js'
-import type { Remedy } from '../findings/remedy.js'
-import { union } from '../model/change.js'
-import { counted, sayNames } from '../text/lists.js'
+import type { OpenChange } from '../change/view.ts'
+import type { Remedy } from '../findings/remedy.ts'
+import { union } from '../model/change.ts'
+import { counted, sayNames } from '../text/lists.ts'
 
 /** Returns the commands with which a person takes a failed task back on its hosts. The same rollout then starts again. */
 export function waysBack(changes: readonly OpenChange[]): Remedy[] {

@@ -1,12 +1,12 @@
-import type { OpenChange } from '../change/view.js'
-import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
-import type { Aftermath, Applications } from '../model/applications.js'
-import { union } from '../model/change.js'
-import type { ChangeDescription } from '../model/description.js'
-import type { DrainAccount } from '../model/node-drain.js'
-import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
-import { waysAfterDrain } from './of-drain.js'
-import { waysBack } from './ways-back.js'
+import type { OpenChange } from '../change/view.ts'
+import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.ts'
+import type { Aftermath, Applications } from '../model/applications.ts'
+import { union } from '../model/change.ts'
+import type { ChangeDescription } from '../model/description.ts'
+import type { DrainAccount } from '../model/node-drain.ts'
+import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.ts'
+import { waysAfterDrain } from './of-drain.ts'
+import { waysBack } from './ways-back.ts'
 
 /** The fields of a result that decide how the operator can go on. */
 export interface Stopped {

@@ -1,7 +1,7 @@
-import type { Baseline } from '../model/batch.js'
-import { rowOf } from '../monitoring/steps.js'
-import type { Effect } from '../tasks/effect.js'
-import type { RecordedStep } from './report.js'
+import type { Baseline } from '../model/batch.ts'
+import { rowOf } from '../monitoring/steps.ts'
+import type { Effect } from '../tasks/effect.ts'
+import type { RecordedStep } from './report.ts'
 
 /** The fields of the answers of steps that describe a node. */
 export interface Answer {

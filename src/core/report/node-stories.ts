@@ -1,9 +1,9 @@
-import { type BatchNode, batchNodeName } from '../model/batch.js'
-import { groupBy } from '../model/group-by.js'
-import { rowOf } from '../monitoring/steps.js'
-import { DONOR_WHY } from '../steering/donor.js'
-import { type Answer, effectOf } from './node-effect.js'
-import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.js'
+import { type BatchNode, batchNodeName } from '../model/batch.ts'
+import { groupBy } from '../model/group-by.ts'
+import { rowOf } from '../monitoring/steps.ts'
+import { DONOR_WHY } from '../steering/donor.ts'
+import { type Answer, effectOf } from './node-effect.ts'
+import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.ts'
 
 export function reportedStep({ activity, start, end, outcome, attempts, note }: RecordedStep): ReportedStep {
   const step = rowOf(activity)?.name ?? activity.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)

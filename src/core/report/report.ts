@@ -1,13 +1,13 @@
-import type { NamedNodes, NodeAccount } from '../account/account.js'
-import type { Remedy } from '../findings/remedy.js'
-import type { Applications } from '../model/applications.js'
-import type { BatchNode } from '../model/batch.js'
-import type { Acceptance } from '../model/change.js'
-import type { ChangeDescription } from '../model/description.js'
-import type { Hold } from '../model/hold.js'
-import type { ChangedNode } from '../model/last-stop.js'
-import type { DrainAccount } from '../model/node-drain.js'
-import type { Effect, NamedEffect } from '../tasks/effect.js'
+import type { NamedNodes, NodeAccount } from '../account/account.ts'
+import type { Remedy } from '../findings/remedy.ts'
+import type { Applications } from '../model/applications.ts'
+import type { BatchNode } from '../model/batch.ts'
+import type { Acceptance } from '../model/change.ts'
+import type { ChangeDescription } from '../model/description.ts'
+import type { Hold } from '../model/hold.ts'
+import type { ChangedNode } from '../model/last-stop.ts'
+import type { DrainAccount } from '../model/node-drain.ts'
+import type { Effect, NamedEffect } from '../tasks/effect.ts'
 
 /** Both are ISO times. If the period has not ended, `end` is the time of the report. */
 export interface Period {

@@ -1,6 +1,6 @@
-import type { NamedNodes } from '../account/account.js'
-import type { SamePackages } from '../tasks/effect.js'
-import type { ReportedNode, RolloutReport } from './report.js'
+import type { NamedNodes } from '../account/account.ts'
+import type { SamePackages } from '../tasks/effect.ts'
+import type { ReportedNode, RolloutReport } from './report.ts'
 
 /** The answer of the final cleanup, and its time. */
 export interface Cleanup {

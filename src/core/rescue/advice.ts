@@ -1,25 +1,25 @@
 // The steps with which a person brings back what noderoll has left broken. No command ends a pod that it has spared.
 
-import { unseal } from '../drain/no-comeback.js'
-import { toleratesCordon } from '../drain/returning.js'
-import { mayStopFirst } from '../drain/way-to-move.js'
-import type { Remedy } from '../findings/remedy.js'
-import { type Change, hasWayBack, union } from '../model/change.js'
-import { awaitsUnseal, type PodRecord, RESTARTED_AT } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { withoutKind } from '../model/workload-state.js'
-import { UNDO } from '../remedies/for-changes.js'
-import { wordsFor } from '../text/job-words.js'
-import { MOST_NAMES, sayNames } from '../text/lists.js'
-import { onlyOthersRun } from '../workloads/blame.js'
-import type { Judged } from '../workloads/judgement.js'
-import { isAtLeast, isAvailable, isServing, keepsFailing, mayBeSlow } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isPrimary } from '../workloads/primaries.js'
-import { belongsToNode } from '../workloads/room.js'
-import type { Surroundings } from '../workloads/surroundings.js'
-import { isOnChanged } from '../workloads/surroundings.js'
+import { unseal } from '../drain/no-comeback.ts'
+import { toleratesCordon } from '../drain/returning.ts'
+import { mayStopFirst } from '../drain/way-to-move.ts'
+import type { Remedy } from '../findings/remedy.ts'
+import { type Change, hasWayBack, union } from '../model/change.ts'
+import { awaitsUnseal, type PodRecord, RESTARTED_AT } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { UNDO } from '../remedies/for-changes.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { MOST_NAMES, sayNames } from '../text/lists.ts'
+import { onlyOthersRun } from '../workloads/blame.ts'
+import type { Judged } from '../workloads/judgement.ts'
+import { isAtLeast, isAvailable, isServing, keepsFailing, mayBeSlow } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isPrimary } from '../workloads/primaries.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import type { Surroundings } from '../workloads/surroundings.ts'
+import { isOnChanged } from '../workloads/surroundings.ts'
 import {
   byWorkload,
   isFinished,
@@ -28,9 +28,9 @@ import {
   partsOf,
   templateOf,
   workloadOf,
-} from '../workloads/workload.js'
-import { failingOnUnchanged, isAlive } from './failing-pods.js'
-import { type Fate, mayEvict, type PodFate, podsWith } from './fates.js'
+} from '../workloads/workload.ts'
+import { failingOnUnchanged, isAlive } from './failing-pods.ts'
+import { type Fate, mayEvict, type PodFate, podsWith } from './fates.ts'
 
 const MOST_PODS = 20
 /** From the end of a pod until its successor has a node. */

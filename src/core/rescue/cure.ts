@@ -1,9 +1,9 @@
 // noderoll does not know why a pod fails. So the move of one pod is an experiment, and its result decides.
 
-import type { NotedPod } from '../model/applications.js'
-import type { ChangeFailure } from '../model/change.js'
-import type { PodRecord } from '../model/pods.js'
-import type { Judged } from '../workloads/judgement.js'
+import type { NotedPod } from '../model/applications.ts'
+import type { ChangeFailure } from '../model/change.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { Judged } from '../workloads/judgement.ts'
 import {
   hasSurvivedStart,
   isAtLeast,
@@ -11,10 +11,10 @@ import {
   keepsFailing,
   mayBeSlow,
   showsFault,
-} from '../workloads/pod-health.js'
-import { isOnChanged } from '../workloads/surroundings.js'
-import { podsAtOnce } from '../workloads/workload.js'
-import { failingOnUnchanged, isAlive } from './failing-pods.js'
+} from '../workloads/pod-health.ts'
+import { isOnChanged } from '../workloads/surroundings.ts'
+import { podsAtOnce } from '../workloads/workload.ts'
+import { failingOnUnchanged, isAlive } from './failing-pods.ts'
 
 /** What has moved in this change. */
 export interface Moves {

@@ -1,12 +1,12 @@
 // Which failing pods concern the move back (docs/adr/0051). The ladder says what "failing" is.
 
-import { awaitsUnseal, type PodRecord } from '../model/pods.js'
-import type { DrainPolicy } from '../model/spec.js'
-import { runsAmong } from '../workloads/blame.js'
-import { gapsWith, type Judged } from '../workloads/judgement.js'
-import { hasSurvivedStart, healthOf, keepsFailing, PATIENCE_OF_MOVE, type Standard } from '../workloads/pod-health.js'
-import { isOnChanged, isOnUnchanged } from '../workloads/surroundings.js'
-import { isFinished } from '../workloads/workload.js'
+import { awaitsUnseal, type PodRecord } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
+import { runsAmong } from '../workloads/blame.ts'
+import { gapsWith, type Judged } from '../workloads/judgement.ts'
+import { hasSurvivedStart, healthOf, keepsFailing, PATIENCE_OF_MOVE, type Standard } from '../workloads/pod-health.ts'
+import { isOnChanged, isOnUnchanged } from '../workloads/surroundings.ts'
+import { isFinished } from '../workloads/workload.ts'
 
 export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[] {
   const { past } = judged

@@ -1,7 +1,7 @@
-import { sayCommand } from '../findings/reader.js'
-import type { PodFailure } from '../model/applications.js'
-import { podName } from '../model/pods.js'
-import { gapsWith, type Judged } from '../workloads/judgement.js'
+import { sayCommand } from '../findings/reader.ts'
+import type { PodFailure } from '../model/applications.ts'
+import { podName } from '../model/pods.ts'
+import { gapsWith, type Judged } from '../workloads/judgement.ts'
 
 /** Returns the command that shows the run of the container that has crashed. Null for a pod without a crash. */
 export function logCommand({ pod, container }: Pick<PodFailure, 'pod' | 'container'>): string | null {

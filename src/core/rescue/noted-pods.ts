@@ -1,18 +1,18 @@
 // What the open change remembers of the pods that have failed on its nodes.
 
-import { isDetached } from '../drain/detached.js'
-import { servedWorkload } from '../drain/left-down.js'
-import { blamesChange, type NotedPod } from '../model/applications.js'
-import type { Change } from '../model/change.js'
-import { union } from '../model/change.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { bounded } from '../text/lists.js'
-import { gapsWith, type Judged } from '../workloads/judgement.js'
-import { failingSeconds } from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isOnChanged } from '../workloads/surroundings.js'
-import { isDaemonSet, workloadOf } from '../workloads/workload.js'
+import { isDetached } from '../drain/detached.ts'
+import { servedWorkload } from '../drain/left-down.ts'
+import { blamesChange, type NotedPod } from '../model/applications.ts'
+import type { Change } from '../model/change.ts'
+import { union } from '../model/change.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { bounded } from '../text/lists.ts'
+import { gapsWith, type Judged } from '../workloads/judgement.ts'
+import { failingSeconds } from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isOnChanged } from '../workloads/surroundings.ts'
+import { isDaemonSet, workloadOf } from '../workloads/workload.ts'
 
 export function noteOf(pod: PodRecord, atMs: number, movedAfter?: string): NotedPod {
   const { uid, crash, wasReady, ageSeconds } = pod

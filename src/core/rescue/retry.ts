@@ -1,11 +1,11 @@
 // A move removes the evidence. So a retry first drains the nodes that have taken the moved pods, and watches these.
 
-import { blamesChange, type NotedPod } from '../model/applications.js'
-import { type Change, union } from '../model/change.js'
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { sayNames } from '../text/lists.js'
-import { onlyOthersRun } from '../workloads/blame.js'
+import { blamesChange, type NotedPod } from '../model/applications.ts'
+import { type Change, union } from '../model/change.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { sayNames } from '../text/lists.ts'
+import { onlyOthersRun } from '../workloads/blame.ts'
 import {
   isAtLeast,
   isCreatedSince,
@@ -15,11 +15,11 @@ import {
   longestLoopSeconds,
   type Timing,
   watchSecondsAfter,
-} from '../workloads/pod-health.js'
-import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isOnChanged, type Surroundings } from '../workloads/surroundings.js'
-import { isAlive } from './failing-pods.js'
-import { asksForRepair, awaitingRepair, notedIn, notesByWorkload } from './noted-pods.js'
+} from '../workloads/pod-health.ts'
+import type { PodLookup } from '../workloads/pod-lookup.ts'
+import { isOnChanged, type Surroundings } from '../workloads/surroundings.ts'
+import { isAlive } from './failing-pods.ts'
+import { asksForRepair, awaitingRepair, notedIn, notesByWorkload } from './noted-pods.ts'
 
 /** A workload that has failed, and runs on a changed node again. It must outlast the run of its failed pod. */
 interface RepairTest {

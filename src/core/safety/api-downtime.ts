@@ -1,7 +1,7 @@
-import { acceptsApiDowntime, cannotLoseANode, expectedVoters } from '../cluster/quorum.js'
-import type { MachineType } from '../model/machine.js'
-import type { ClusterNodes, Member, PooledMachine } from '../model/member.js'
-import type { JobSpec } from '../model/spec.js'
+import { acceptsApiDowntime, cannotLoseANode, expectedVoters } from '../cluster/quorum.ts'
+import type { MachineType } from '../model/machine.ts'
+import type { ClusterNodes, Member, PooledMachine } from '../model/member.ts'
+import type { JobSpec } from '../model/spec.ts'
 
 export const ACCEPT_DOWNTIME = 'set acceptApiDowntime: true to accept that the Kubernetes API is down meanwhile'
 

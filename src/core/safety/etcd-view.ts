@@ -1,5 +1,5 @@
-import { whyDown } from '../cluster/quorum.js'
-import type { EtcdMember, EtcdView } from '../model/etcd.js'
+import { whyDown } from '../cluster/quorum.ts'
+import type { EtcdMember, EtcdView } from '../model/etcd.ts'
 
 /** The state of one etcd member, as reported by this member or by other members. */
 export interface SeenMember extends Pick<EtcdMember, 'id' | 'name' | 'learner' | 'health' | 'why' | 'alarms'> {

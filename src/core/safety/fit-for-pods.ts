@@ -1,7 +1,7 @@
-import type { Machine } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Offer } from '../model/offer.js'
-import { faultsOf } from '../offer/faults.js'
+import type { Machine } from '../model/machine.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Offer } from '../model/offer.ts'
+import { faultsOf } from '../offer/faults.ts'
 
 /**
  * Returns why a Ready node cannot run all its pods (CKS-18). `before`: the state of the node before the change. Leaves

@@ -1,13 +1,13 @@
-import { expectedVoters, whyNoQuorum } from '../cluster/quorum.js'
-import type { EtcdView } from '../model/etcd.js'
-import { type Machine, sayPower } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import { type ClusterNodes, type Member, nameOf } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Capacity } from '../model/record.js'
-import { faultsOf, sayReadiness } from '../offer/faults.js'
-import { rulesOf } from '../strategies/rules.js'
-import { isStaying } from '../workloads/changed-nodes.js'
+import { expectedVoters, whyNoQuorum } from '../cluster/quorum.ts'
+import type { EtcdView } from '../model/etcd.ts'
+import { type Machine, sayPower } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import { type ClusterNodes, type Member, nameOf } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Capacity } from '../model/record.ts'
+import { faultsOf, sayReadiness } from '../offer/faults.ts'
+import { rulesOf } from '../strategies/rules.ts'
+import { isStaying } from '../workloads/changed-nodes.ts'
 
 /** Returns why the cluster is not healthy (CKS-21). Nodes that another client cordoned still count as healthy. */
 export function whyUnhealthy(nodes: ClusterNodes, etcd: EtcdView | null): string[] {

@@ -1,8 +1,8 @@
-import { daemonSetOf } from '../drain/filters.js'
-import { type Finding, warning } from '../findings/finding.js'
-import type { PodRecord } from '../model/pods.js'
-import { sayNames } from '../text/lists.js'
-import { inShell } from '../text/shell-word.js'
+import { daemonSetOf } from '../drain/filters.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { sayNames } from '../text/lists.ts'
+import { inShell } from '../text/shell-word.ts'
 
 /** Unlike a deletion, this is easy to take back: kured still runs on each node that gets the label. */
 const ONLY_LABELLED_NODES = JSON.stringify({ spec: { template: { spec: { nodeSelector: { kured: 'enabled' } } } } })

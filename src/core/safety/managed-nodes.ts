@@ -1,6 +1,6 @@
-import { type Finding, warning } from '../findings/finding.js'
-import type { Member } from '../model/member.js'
-import { sayNames } from '../text/lists.js'
+import { type Finding, warning } from '../findings/finding.ts'
+import type { Member } from '../model/member.ts'
+import { sayNames } from '../text/lists.ts'
 
 /** Covers hosts and the VMs of a driver. The provider of a cloud knows the owner of a machine, and has its own rules. */
 export function managedNodeWarnings(changed: readonly Member[]): Finding[] {

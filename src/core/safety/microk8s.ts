@@ -1,7 +1,7 @@
-import type { Work } from '../choice/work.js'
-import { type Finding, warning } from '../findings/finding.js'
-import { takesDown } from '../model/batch.js'
-import { sayNames } from '../text/lists.js'
+import type { Work } from '../choice/work.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import { takesDown } from '../model/batch.ts'
+import { sayNames } from '../text/lists.ts'
 
 const CONTROL_LABEL = 'node.kubernetes.io/microk8s-controlplane'
 

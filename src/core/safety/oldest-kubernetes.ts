@@ -1,4 +1,4 @@
-import { type Finding, refusal } from '../findings/finding.js'
+import { type Finding, refusal } from '../findings/finding.ts'
 
 const OLDEST_MINOR = 20
 

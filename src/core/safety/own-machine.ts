@@ -1,6 +1,6 @@
-import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
-import { type Member, nameOf } from '../model/member.js'
-import { skip } from '../remedies/for-nodes.js'
+import { type Finding, refusal, warning, withRemedies } from '../findings/finding.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import { skip } from '../remedies/for-nodes.ts'
 
 /** For the machine on which all workers run, outside a pod. An SSH host comes back by itself, and a VM does not. */
 export function ownMachineFinding(own: Member, namedNodes: readonly string[] = []): Finding {

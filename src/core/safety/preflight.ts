@@ -5,21 +5,21 @@ import {
   expectedVoters,
   hasDedicatedEtcd,
   whyNoQuorum,
-} from '../cluster/quorum.js'
-import { waitsForRole } from '../hosts/role-order.js'
-import { isSilentWorker } from '../hosts/silent-worker.js'
-import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../model/batch.js'
-import type { AddressFields, EtcdMember, EtcdView, Health } from '../model/etcd.js'
-import { isMarked } from '../model/marks.js'
-import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.js'
-import { isIncluded, type RolloutSpec } from '../model/spec.js'
-import { sayReadiness } from '../offer/faults.js'
-import { isOnlyBusy } from '../pools/only-busy.js'
-import { rulesOf } from '../strategies/rules.js'
-import { mentionsField } from '../text/sentences.js'
-import { leaderIn } from './etcd-view.js'
-import { whyNotReady } from './health.js'
-import { whyAnotherMayBeDown } from './unchecked-members.js'
+} from '../cluster/quorum.ts'
+import { waitsForRole } from '../hosts/role-order.ts'
+import { isSilentWorker } from '../hosts/silent-worker.ts'
+import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../model/batch.ts'
+import type { AddressFields, EtcdMember, EtcdView, Health } from '../model/etcd.ts'
+import { isMarked } from '../model/marks.ts'
+import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.ts'
+import { isIncluded, type RolloutSpec } from '../model/spec.ts'
+import { sayReadiness } from '../offer/faults.ts'
+import { isOnlyBusy } from '../pools/only-busy.ts'
+import { rulesOf } from '../strategies/rules.ts'
+import { mentionsField } from '../text/sentences.ts'
+import { leaderIn } from './etcd-view.ts'
+import { whyNotReady } from './health.ts'
+import { whyAnotherMayBeDown } from './unchecked-members.ts'
 
 export interface PreflightFacts extends ClusterNodes {
   /** Missing if the batch contains only workers, because they need no etcd check. */

@@ -1,8 +1,8 @@
-import { unsettled } from '../cluster/quorum.js'
-import type { How } from '../model/batch.js'
-import { baselineBootId, isMarked, type Marks, type QuarantineMark } from '../model/marks.js'
-import type { Member } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
+import { unsettled } from '../cluster/quorum.ts'
+import type { How } from '../model/batch.ts'
+import { baselineBootId, isMarked, type Marks, type QuarantineMark } from '../model/marks.ts'
+import type { Member } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
 
 /** How to recover a node that is stopped or that an earlier rollout left unfinished (CKS-11, CKS-22). */
 export type NodeRecovery =

@@ -1,5 +1,5 @@
-import { type Member, nameOf } from '../model/member.js'
-import type { Problem } from '../model/problem.js'
+import { type Member, nameOf } from '../model/member.ts'
+import type { Problem } from '../model/problem.ts'
 
 /** The pod of one of noderoll's worker processes. */
 export interface PodPlace {

@@ -1,8 +1,8 @@
-import type { Work } from '../choice/work.js'
-import { controlNodes, hasNoEtcd } from '../cluster/quorum.js'
-import { attention, type Finding } from '../findings/finding.js'
-import { takesDown } from '../model/batch.js'
-import type { ClusterNodes } from '../model/member.js'
+import type { Work } from '../choice/work.ts'
+import { controlNodes, hasNoEtcd } from '../cluster/quorum.ts'
+import { attention, type Finding } from '../findings/finding.ts'
+import { takesDown } from '../model/batch.ts'
+import type { ClusterNodes } from '../model/member.ts'
 
 /** The database that several servers share may run on one of them. */
 export function datastoreNotes(cluster: ClusterNodes, works: readonly Work[]): Finding[] {

@@ -1,13 +1,13 @@
 // A spec with only worker pools needs no section `etcd`. The Nodes are then all that noderoll knows of the members.
 
-import type { Work } from '../choice/work.js'
-import { expectedVoters, listedEtcdSize } from '../cluster/quorum.js'
-import { type Finding, warning } from '../findings/finding.js'
-import { takesDown } from '../model/batch.js'
-import { type ClusterNodes, nameOf } from '../model/member.js'
-import { sayReadiness } from '../offer/faults.js'
-import { sayNames } from '../text/lists.js'
-import { whyNotReady } from './health.js'
+import type { Work } from '../choice/work.ts'
+import { expectedVoters, listedEtcdSize } from '../cluster/quorum.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import { takesDown } from '../model/batch.ts'
+import { type ClusterNodes, nameOf } from '../model/member.ts'
+import { sayReadiness } from '../offer/faults.ts'
+import { sayNames } from '../text/lists.ts'
+import { whyNotReady } from './health.ts'
 
 const ADD_SECTION = 'add etcd: { provider: ssh } to the spec (docs/control-planes.md)'
 

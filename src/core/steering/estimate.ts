@@ -1,9 +1,9 @@
-import { usualSeconds } from '../admission/window.js'
-import { roundsOf } from '../choice/slow-start.js'
-import { settleSecondsOf } from '../model/gate.js'
-import type { Stage, SteeringPolicy } from '../model/steering-policy.js'
-import type { Span, SteeringState } from '../model/steering-state.js'
-import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.js'
+import { usualSeconds } from '../admission/window.ts'
+import { roundsOf } from '../choice/slow-start.ts'
+import { settleSecondsOf } from '../model/gate.ts'
+import type { Stage, SteeringPolicy } from '../model/steering-policy.ts'
+import type { Span, SteeringState } from '../model/steering-state.ts'
+import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.ts'
 
 export interface PoolWork {
   readonly pool: string

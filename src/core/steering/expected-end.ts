@@ -1,10 +1,10 @@
-import type { NodeTimes } from '../choice/node-times.js'
-import type { FleetView, Position } from '../model/batch.js'
-import type { Hold } from '../model/hold.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { SteeringState } from '../model/steering-state.js'
-import { unavailableClamp } from '../pools/budget.js'
-import { estimateEndMs, type PoolWork } from './estimate.js'
+import type { NodeTimes } from '../choice/node-times.ts'
+import type { FleetView, Position } from '../model/batch.ts'
+import type { Hold } from '../model/hold.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { SteeringState } from '../model/steering-state.ts'
+import { unavailableClamp } from '../pools/budget.ts'
+import { estimateEndMs, type PoolWork } from './estimate.ts'
 
 interface Running {
   readonly plan: { readonly order: readonly Pick<PoolWork, 'pool' | 'atOnce'>[] } | null

@@ -1,6 +1,6 @@
-import { type ObjectGate, resourceOf } from '../model/gate.js'
-import type { GateReading } from '../model/steering-state.js'
-import { counted, sayNames } from '../text/lists.js'
+import { type ObjectGate, resourceOf } from '../model/gate.ts'
+import type { GateReading } from '../model/steering-state.ts'
+import { counted, sayNames } from '../text/lists.ts'
 
 /** What the expression of a gate says about one object. It contains no value of the object. */
 export type ObjectResult =

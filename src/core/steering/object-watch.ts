@@ -1,5 +1,5 @@
-import type { ObjectGate } from '../model/gate.js'
-import type { GateReading, ObjectWatch, SteeringState, WatchedGate } from '../model/steering-state.js'
+import type { ObjectGate } from '../model/gate.ts'
+import type { GateReading, ObjectWatch, SteeringState, WatchedGate } from '../model/steering-state.ts'
 
 const UNWATCHED: ObjectWatch = {
   isDisturbed: false,

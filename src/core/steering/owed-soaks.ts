@@ -1,9 +1,9 @@
-import type { Settling } from '../change/inheritance.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { SteeringState } from '../model/steering-state.js'
-import type { PoolWork } from './estimate.js'
-import type { PlannedStage, Schedule } from './schedule.js'
-import { currentStage, isUnsoaked, positionIn } from './stages.js'
+import type { Settling } from '../change/inheritance.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { SteeringState } from '../model/steering-state.ts'
+import type { PoolWork } from './estimate.ts'
+import type { PlannedStage, Schedule } from './schedule.ts'
+import { currentStage, isUnsoaked, positionIn } from './stages.ts'
 
 /** Returns the pools that have no node left, but still their soak. */
 export function onlySoaking(policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[]): PoolWork[] {

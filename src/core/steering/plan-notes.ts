@@ -1,9 +1,9 @@
-import { nextFitting, noWindow, usualSeconds } from '../admission/window.js'
-import { type Finding, failingAt, note, warning } from '../findings/finding.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { GateReading, SteeringState } from '../model/steering-state.js'
-import { type PoolWork, type StageWork, stagesLeft } from './estimate.js'
-import { stagesOf } from './stages.js'
+import { nextFitting, noWindow, usualSeconds } from '../admission/window.ts'
+import { type Finding, failingAt, note, warning } from '../findings/finding.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { GateReading, SteeringState } from '../model/steering-state.ts'
+import { type PoolWork, type StageWork, stagesLeft } from './estimate.ts'
+import { stagesOf } from './stages.ts'
 
 type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[], nowMs: number) => Finding[]
 

@@ -1,12 +1,12 @@
-import { nextFitting } from '../admission/window.js'
-import { type Finding, note } from '../findings/finding.js'
-import { sayMoment } from '../model/hold.js'
-import type { SteeringPolicy } from '../model/steering-policy.js'
-import type { SteeringState } from '../model/steering-state.js'
-import { bounded, counted } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { type PoolWork, stagesLeft } from './estimate.js'
-import { lastApprovalOf, positionIn, stagesOf } from './stages.js'
+import { nextFitting } from '../admission/window.ts'
+import { type Finding, note } from '../findings/finding.ts'
+import { sayMoment } from '../model/hold.ts'
+import type { SteeringPolicy } from '../model/steering-policy.ts'
+import type { SteeringState } from '../model/steering-state.ts'
+import { bounded, counted } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { type PoolWork, stagesLeft } from './estimate.ts'
+import { lastApprovalOf, positionIn, stagesOf } from './stages.ts'
 
 /** When the nodes of a plan may begin. */
 export interface Schedule {

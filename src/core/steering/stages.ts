@@ -1,7 +1,7 @@
-import { type Batch, batchNodeName } from '../model/batch.js'
-import { DRAIN_POOL } from '../model/node-drain.js'
-import type { Stage, SteeringPolicy } from '../model/steering-policy.js'
-import type { PoolPosition, SteeringState } from '../model/steering-state.js'
+import { type Batch, batchNodeName } from '../model/batch.ts'
+import { DRAIN_POOL } from '../model/node-drain.ts'
+import type { Stage, SteeringPolicy } from '../model/steering-policy.ts'
+import type { PoolPosition, SteeringState } from '../model/steering-state.ts'
 
 /** Follows the last stage of the spec. */
 const REST: Stage = { nodes: null, soakSeconds: 0, approval: null, ignoresWindows: false }

@@ -1,8 +1,8 @@
-import { sayPower } from '../model/machine.js'
-import type { Problem } from '../model/problem.js'
-import { restart } from './restart.js'
-import { services } from './services.js'
-import type { StrategyRules } from './strategy.js'
+import { sayPower } from '../model/machine.ts'
+import type { Problem } from '../model/problem.ts'
+import { restart } from './restart.ts'
+import { services } from './services.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Stops the machine at its provider, and starts it again without a change. */
 export const powerCycle: StrategyRules = {

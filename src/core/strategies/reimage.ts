@@ -1,6 +1,6 @@
-import type { Member } from '../model/member.js'
-import { restart } from './restart.js'
-import type { StrategyRules } from './strategy.js'
+import type { Member } from '../model/member.ts'
+import { restart } from './restart.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Stops the machine, creates its root disk again from the image of its group, and starts it. */
 export const reimage: StrategyRules = {

@@ -1,13 +1,13 @@
-import { START_POSITION } from '../model/batch.js'
-import { isBeingDeleted, sayPower } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import { type Member, nameOf } from '../model/member.js'
-import { type NodeRecovery, type RecoveryOptions, sayUnreadable } from '../safety/recovery.js'
-import { nextReplacements } from './replace/next-replacements.js'
-import { isInService, isOld, mustWaitForSpare, replacePoolNow } from './replace/replace-pool.js'
-import { poolProblems } from './replace/surge-bounds.js'
-import { sayLoweredSurge } from './replace/zone-bounds.js'
-import type { StrategyRules } from './strategy.js'
+import { START_POSITION } from '../model/batch.ts'
+import { isBeingDeleted, sayPower } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import { type NodeRecovery, type RecoveryOptions, sayUnreadable } from '../safety/recovery.ts'
+import { nextReplacements } from './replace/next-replacements.ts'
+import { isInService, isOld, mustWaitForSpare, replacePoolNow } from './replace/replace-pool.ts'
+import { poolProblems } from './replace/surge-bounds.ts'
+import { sayLoweredSurge } from './replace/zone-bounds.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Adds a new machine from the model of the group, and deletes the old machine. */
 export const replace: StrategyRules = {

@@ -1,9 +1,9 @@
-import { NO_SETTINGS } from '../model/pool.js'
-import { clampOf, takeWithinBudget, tooManyNow } from '../pools/budget.js'
-import { differences } from '../pools/differences.js'
-import { minAvailableProblems } from '../pools/min-available.js'
-import { recoveryOf } from '../safety/recovery.js'
-import type { StrategyRules } from './strategy.js'
+import { NO_SETTINGS } from '../model/pool.ts'
+import { clampOf, takeWithinBudget, tooManyNow } from '../pools/budget.ts'
+import { differences } from '../pools/differences.ts'
+import { minAvailableProblems } from '../pools/min-available.ts'
+import { recoveryOf } from '../safety/recovery.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Stops the machine, changes it and starts it again. Only a new boot id proves the restart (B10). */
 export const restart: StrategyRules = {

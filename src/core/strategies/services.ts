@@ -1,10 +1,10 @@
-import { sayPower } from '../model/machine.js'
-import { isMarked } from '../model/marks.js'
-import { type Member, roleOf } from '../model/member.js'
-import { type Clamp, LARGEST_BATCH, sayLimit } from '../pools/budget.js'
-import { restart } from './restart.js'
-import { hostsAtOnce } from './services/serial.js'
-import type { StrategyRules } from './strategy.js'
+import { sayPower } from '../model/machine.ts'
+import { isMarked } from '../model/marks.ts'
+import { type Member, roleOf } from '../model/member.ts'
+import { type Clamp, LARGEST_BATCH, sayLimit } from '../pools/budget.ts'
+import { restart } from './restart.ts'
+import { hostsAtOnce } from './services/serial.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Replaces files on a host and restarts its services. The host itself keeps running. */
 export const services: StrategyRules = {

@@ -1,11 +1,11 @@
-import type { Batch, MachineSettings, Position } from '../model/batch.js'
-import type { Machine, MachineType } from '../model/machine.js'
-import type { Member } from '../model/member.js'
-import type { NodeRecord } from '../model/node.js'
-import type { Problem } from '../model/problem.js'
-import type { Clamp, Fleet, TooMany } from '../pools/budget.js'
-import type { EffectivePool } from '../pools/settings.js'
-import type { NodeRecovery, RecoveryOptions } from '../safety/recovery.js'
+import type { Batch, MachineSettings, Position } from '../model/batch.ts'
+import type { Machine, MachineType } from '../model/machine.ts'
+import type { Member } from '../model/member.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { Problem } from '../model/problem.ts'
+import type { Clamp, Fleet, TooMany } from '../pools/budget.ts'
+import type { EffectivePool } from '../pools/settings.ts'
+import type { NodeRecovery, RecoveryOptions } from '../safety/recovery.ts'
 
 /** A node that goes out of service next. */
 export interface Chosen {

@@ -1,6 +1,6 @@
-import { sayDifferences } from '../model/difference.js'
-import { reboot } from './reboot.js'
-import type { StrategyRules } from './strategy.js'
+import { sayDifferences } from '../model/difference.ts'
+import { reboot } from './reboot.ts'
+import type { StrategyRules } from './strategy.ts'
 
 /** Runs the program `apply` on a host, and reboots the host if necessary. Control nodes go one at a time. */
 export const task: StrategyRules = {

@@ -1,5 +1,5 @@
-import type { CheckAnswer, CheckDetails } from '../model/task.js'
-import { printableLine } from '../text/printable.js'
+import type { CheckAnswer, CheckDetails } from '../model/task.ts'
+import { printableLine } from '../text/printable.ts'
 
 const LONGEST_REASON = 300
 /** A refusal or a warning also has a remedy. */

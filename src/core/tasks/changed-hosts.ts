@@ -1,9 +1,9 @@
-import { reachedBy } from '../cluster/reach.js'
-import type { Change } from '../model/change.js'
-import type { ChangedHost, WayBack } from '../model/changed-host.js'
-import { type Member, nameOf } from '../model/member.js'
-import { DONE, isBegun, progressOf } from '../model/task-progress.js'
-import type { Effect, PackageChange } from './effect.js'
+import { reachedBy } from '../cluster/reach.ts'
+import type { Change } from '../model/change.ts'
+import type { ChangedHost, WayBack } from '../model/changed-host.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import { DONE, isBegun, progressOf } from '../model/task-progress.ts'
+import type { Effect, PackageChange } from './effect.ts'
 
 /** The ConfigMap stores them, and a stop prints a command for each. */
 export const MOST_CHANGED_HOSTS = 5

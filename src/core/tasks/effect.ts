@@ -1,4 +1,4 @@
-import { printableLine } from '../text/printable.js'
+import { printableLine } from '../text/printable.ts'
 
 /** Enough for about 700 packages. Each host has its own payload in the history. */
 const MOST_BYTES_OF_A_HOST = 64_000

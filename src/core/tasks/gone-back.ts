@@ -1,19 +1,19 @@
 // A host that has gone back from an update passes its checks without that update. So it proves nothing about it.
 
-import { waysToAccept } from '../change/ways-on.js'
-import { reachedBy } from '../cluster/reach.js'
-import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
-import { type Remedy, risky } from '../findings/remedy.js'
-import type { GoalFacts } from '../goals/goal.js'
-import { type Change, union } from '../model/change.js'
-import { type Member, nameOf } from '../model/member.js'
-import type { JobSpec } from '../model/spec.js'
-import { ALL_PACKAGES, type HostAnswer, type RevertedUpdate, type Task, taskOf } from '../model/task.js'
-import { isShortCommand } from '../remedies/again.js'
-import { skip } from '../remedies/for-nodes.js'
-import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
-import { inShell } from '../text/shell-word.js'
-import { roundOf } from './round.js'
+import { waysToAccept } from '../change/ways-on.ts'
+import { reachedBy } from '../cluster/reach.ts'
+import { type Finding, refusal, warning, withRemedies } from '../findings/finding.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import { type Change, union } from '../model/change.ts'
+import { type Member, nameOf } from '../model/member.ts'
+import type { JobSpec } from '../model/spec.ts'
+import { ALL_PACKAGES, type HostAnswer, type RevertedUpdate, type Task, taskOf } from '../model/task.ts'
+import { isShortCommand } from '../remedies/again.ts'
+import { skip } from '../remedies/for-nodes.ts'
+import { bounded, MOST_NAMES, sayNames } from '../text/lists.ts'
+import { inShell } from '../text/shell-word.ts'
+import { roundOf } from './round.ts'
 
 type Version = Omit<RevertedUpdate, 'change'>
 

@@ -1,10 +1,10 @@
 // A host that keeps its kernel passes each check without the new one. So it is no canary for that kernel.
 
-import type { GoalFacts } from '../goals/goal.js'
-import type { Change } from '../model/change.js'
-import { keysOf, type MachineKey } from '../model/machine-key.js'
-import type { Member, PooledMachine } from '../model/member.js'
-import type { HostAnswer } from '../model/task.js'
+import type { GoalFacts } from '../goals/goal.ts'
+import type { Change } from '../model/change.ts'
+import { keysOf, type MachineKey } from '../model/machine-key.ts'
+import type { Member, PooledMachine } from '../model/member.ts'
+import type { HostAnswer } from '../model/task.ts'
 
 /** Returns the hosts of a pool that keep their kernel, if others get a new one. After the start, only the change knows. */
 export function oldKernelsOf(

@@ -1,7 +1,7 @@
-import { byCause } from '../findings/by-cause.js'
-import { type Finding, warning } from '../findings/finding.js'
-import type { HostAnswer, Task } from '../model/task.js'
-import { sayNames } from '../text/lists.js'
+import { byCause } from '../findings/by-cause.ts'
+import { type Finding, warning } from '../findings/finding.ts'
+import type { HostAnswer, Task } from '../model/task.ts'
+import { sayNames } from '../text/lists.ts'
 
 /**
  * `patch` puts one of these labels before a colon if a host gets no updates. Long lists keep their start, and some

@@ -1,5 +1,5 @@
-import { type Finding, isRefusal } from '../findings/finding.js'
-import type { RolloutSpec } from '../model/spec.js'
+import { type Finding, isRefusal } from '../findings/finding.ts'
+import type { RolloutSpec } from '../model/spec.ts'
 
 /** Says what a takeover waits for, if each refusal of its plan can still end by itself. Otherwise, returns nothing. */
 export function takeoverWaits(

@@ -1,4 +1,4 @@
-import type { RebootSignal } from '../model/machine.js'
+import type { RebootSignal } from '../model/machine.ts'
 
 /** True if a task may need a reboot that its host cannot report. `patch` finds replaced programs by itself. */
 export function isRebootUnsure(task: string, signal: RebootSignal | undefined): boolean {

@@ -1,7 +1,7 @@
-import { cannotLoseANode } from '../cluster/quorum.js'
-import { type ClusterNodes, type Member, nameOf, type PooledMachine } from '../model/member.js'
-import { isIncluded, type RolloutSpec } from '../model/spec.js'
-import type { ApiVersions } from '../model/task.js'
+import { cannotLoseANode } from '../cluster/quorum.ts'
+import { type ClusterNodes, type Member, nameOf, type PooledMachine } from '../model/member.ts'
+import { isIncluded, type RolloutSpec } from '../model/spec.ts'
+import type { ApiVersions } from '../model/task.ts'
 
 /** How many minor versions a kubelet may be older than the API servers. */
 const KUBELET_LAG = 3

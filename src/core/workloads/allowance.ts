@@ -1,17 +1,17 @@
 // What a judged workload means for the next node.
 
-import { isMaintenance } from '../model/node-drain.js'
-import type { PodRecord } from '../model/pods.js'
-import type { Disturbed } from '../model/workload-state.js'
-import type { Gap } from './causes.js'
-import type { Count } from './count.js'
-import { isDownSinceBaseline } from './count.js'
-import { gapsWith, has, type Judged } from './judgement.js'
-import type { OpenWorkload } from './ledger.js'
-import { type Guards, type Limit, limitOf } from './limit.js'
-import { brokenSeconds, failingSeconds, hasLasted, isAvailable, warmUpOf } from './pod-health.js'
-import { isOnUnchanged } from './surroundings.js'
-import { isDaemonSet, isOfOperator, templateOf } from './workload.js'
+import { isMaintenance } from '../model/node-drain.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { Disturbed } from '../model/workload-state.ts'
+import type { Gap } from './causes.ts'
+import type { Count } from './count.ts'
+import { isDownSinceBaseline } from './count.ts'
+import { gapsWith, has, type Judged } from './judgement.ts'
+import type { OpenWorkload } from './ledger.ts'
+import { type Guards, type Limit, limitOf } from './limit.ts'
+import { brokenSeconds, failingSeconds, hasLasted, isAvailable, warmUpOf } from './pod-health.ts'
+import { isOnUnchanged } from './surroundings.ts'
+import { isDaemonSet, isOfOperator, templateOf } from './workload.ts'
 
 /** What the change of one more node would take from a workload. */
 export interface Demand {

@@ -1,16 +1,16 @@
 // One changed node can break a workload on all others. Its pods then fail until the undo has reached that node.
 
-import type { Baseline } from '../model/baseline.js'
-import type { Change } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import { isSealed, type PodRecord } from '../model/pods.js'
-import type { Count } from './count.js'
-import { has } from './judgement.js'
-import { type Memory, pastsIn } from './past.js'
-import { healthOf, isAvailable, type Timing } from './pod-health.js'
-import type { PodLookup } from './pod-lookup.js'
-import { isOnChanged, type Surroundings } from './surroundings.js'
-import { isFinished, workloadOf } from './workload.js'
+import type { Baseline } from '../model/baseline.ts'
+import type { Change } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { isSealed, type PodRecord } from '../model/pods.ts'
+import type { Count } from './count.ts'
+import { has } from './judgement.ts'
+import { type Memory, pastsIn } from './past.ts'
+import { healthOf, isAvailable, type Timing } from './pod-health.ts'
+import type { PodLookup } from './pod-lookup.ts'
+import { isOnChanged, type Surroundings } from './surroundings.ts'
+import { isFinished, workloadOf } from './workload.ts'
 
 const MOST_AWAITING = 2_000
 

@@ -2,14 +2,14 @@
 // A failing pod is blamed if it takes the place of a working pod that noderoll has evicted. On a changed node, it is
 // also blamed if its version has run, unless it fails alone. A restart keeps the version.
 
-import { type PodRecord, RESTARTED_AT } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { provesNode } from './new-pods.js'
-import type { Past } from './past.js'
-import { failedBeforeReach } from './past.js'
-import { failingSeconds, healthOf, isCreatedSince, isLooping, isStarting, LONGER_RUN } from './pod-health.js'
-import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
-import { byWorkload, isDaemonSet, isReplacedAtOnce, templateOf, type Workload } from './workload.js'
+import { type PodRecord, RESTARTED_AT } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { provesNode } from './new-pods.ts'
+import type { Past } from './past.ts'
+import { failedBeforeReach } from './past.ts'
+import { failingSeconds, healthOf, isCreatedSince, isLooping, isStarting, LONGER_RUN } from './pod-health.ts'
+import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.ts'
+import { byWorkload, isDaemonSet, isReplacedAtOnce, templateOf, type Workload } from './workload.ts'
 
 /** What is known of one workload. */
 export interface Evidence {

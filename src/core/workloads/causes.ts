@@ -1,9 +1,9 @@
-import { mayAwaitItsNode } from '../model/node-drain.js'
-import type { PodRecord } from '../model/pods.js'
-import { blamedAmong, type Evidence, isSuccessor, runsAmong } from './blame.js'
-import { isPlaceholder, isStarting, isUnschedulable, OPERATOR_SECONDS } from './pod-health.js'
-import { isLate, isOnChanged, isOnDeadNode, isOrphan } from './surroundings.js'
-import { isDaemonSet, isOfOperator, partsOf } from './workload.js'
+import { mayAwaitItsNode } from '../model/node-drain.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { blamedAmong, type Evidence, isSuccessor, runsAmong } from './blame.ts'
+import { isPlaceholder, isStarting, isUnschedulable, OPERATOR_SECONDS } from './pod-health.ts'
+import { isLate, isOnChanged, isOnDeadNode, isOrphan } from './surroundings.ts'
+import { isDaemonSet, isOfOperator, partsOf } from './workload.ts'
 
 /**
  * Why a workload lacks one pod. All checks use these words.

@@ -1,11 +1,11 @@
-import { isLeft, reachedBy } from '../cluster/reach.js'
-import type { Change } from '../model/change.js'
-import { isBeingDeleted } from '../model/machine.js'
-import { keyOf } from '../model/machine-key.js'
-import { type Member, nameOf, type PooledMachine } from '../model/member.js'
-import { sayStep } from '../model/progress.js'
-import type { RolloutSpec } from '../model/spec.js'
-import type { Changes, OpenWorkload } from './ledger.js'
+import { isLeft, reachedBy } from '../cluster/reach.ts'
+import type { Change } from '../model/change.ts'
+import { isBeingDeleted } from '../model/machine.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { type Member, nameOf, type PooledMachine } from '../model/member.ts'
+import { sayStep } from '../model/progress.ts'
+import type { RolloutSpec } from '../model/spec.ts'
+import type { Changes, OpenWorkload } from './ledger.ts'
 
 export interface ChangedNode {
   readonly member: Member

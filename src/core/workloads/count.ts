@@ -1,7 +1,7 @@
-import type { PodRecord } from '../model/pods.js'
-import type { Replicas, WorkloadId } from '../model/workload-state.js'
-import { type Gap, gapsOf, type Lack } from './causes.js'
-import type { Past } from './past.js'
+import type { PodRecord } from '../model/pods.ts'
+import type { Replicas, WorkloadId } from '../model/workload-state.ts'
+import { type Gap, gapsOf, type Lack } from './causes.ts'
+import type { Past } from './past.ts'
 import {
   brokenSeconds,
   failingSeconds,
@@ -9,8 +9,8 @@ import {
   isStarting,
   isUnschedulable,
   ROUNDING_SECONDS,
-} from './pod-health.js'
-import { isOnChanged, isOnDeadNode, isOrphan, type Surroundings } from './surroundings.js'
+} from './pod-health.ts'
+import { isOnChanged, isOnDeadNode, isOrphan, type Surroundings } from './surroundings.ts'
 import {
   expectedPods,
   isDaemonSet,
@@ -19,7 +19,7 @@ import {
   isReplacedAtOnce,
   missingPods,
   type Workload,
-} from './workload.js'
+} from './workload.ts'
 
 /** One workload, as a check has read it. */
 export interface Subject {

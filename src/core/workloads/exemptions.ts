@@ -1,10 +1,10 @@
 // The workloads that may fail. The check of a node and that of the workloads both ask here, so one way out is enough.
 
-import { selectsPod } from '../drain/filters.js'
-import { podName } from '../model/pods.js'
-import type { WorkloadPolicy } from '../model/spec.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { isDaemonSet, partsOf } from './workload.js'
+import { selectsPod } from '../drain/filters.ts'
+import { podName } from '../model/pods.ts'
+import type { WorkloadPolicy } from '../model/spec.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { isDaemonSet, partsOf } from './workload.ts'
 
 export interface Exemptions extends Pick<WorkloadPolicy, 'skip' | 'mayLose'> {
   readonly accepted?: readonly WorkloadId[]

@@ -1,8 +1,8 @@
-import { blamesChange } from '../model/applications.js'
-import type { Change } from '../model/change.js'
-import { isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
-import type { ChangedNode } from './changed-nodes.js'
+import { blamesChange } from '../model/applications.ts'
+import type { Change } from '../model/change.ts'
+import { isMarked } from '../model/marks.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { ChangedNode } from './changed-nodes.ts'
 
 /** Returns the changed nodes of a change that has broken workloads, if another client keeps all pods away from them. */
 export function cordonsThatHideFailure(changes: readonly Change[], changed: readonly ChangedNode[]): NodeRecord[] {

@@ -1,16 +1,16 @@
 // The one judgement of a workload (docs/adr/0041).
 
-import type { OtherCause } from '../model/other-cause.js'
-import { podName } from '../model/pods.js'
-import { wordsFor } from '../text/job-words.js'
-import { bounded, sayReasons } from '../text/lists.js'
-import { isSoundRestart, onlyOthersRun } from './blame.js'
-import type { Cause, Gap } from './causes.js'
-import type { Count } from './count.js'
-import { type Guards, limitOf } from './limit.js'
-import { isStarting } from './pod-health.js'
-import { isOnChanged, isOnDeadNode, isOnUnchanged } from './surroundings.js'
-import { isOfOperator, isReplacedAtOnce, podsAtOnce, sayUnready } from './workload.js'
+import type { OtherCause } from '../model/other-cause.ts'
+import { podName } from '../model/pods.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { bounded, sayReasons } from '../text/lists.ts'
+import { isSoundRestart, onlyOthersRun } from './blame.ts'
+import type { Cause, Gap } from './causes.ts'
+import type { Count } from './count.ts'
+import { type Guards, limitOf } from './limit.ts'
+import { isStarting } from './pod-health.ts'
+import { isOnChanged, isOnDeadNode, isOnUnchanged } from './surroundings.ts'
+import { isOfOperator, isReplacedAtOnce, podsAtOnce, sayUnready } from './workload.ts'
 
 /**
  * - `whole`: the rollout goes on.

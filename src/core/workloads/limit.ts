@@ -1,12 +1,12 @@
 // What limits the loss of a workload's pods. The plan, the choice, the drain and the judgement all ask here.
 
-import { budgetsNear } from '../drain/budget-index.js'
-import { selectsPod as isUnderBudget } from '../drain/disruption-budgets.js'
-import { operatorOf } from '../drain/operator-budgets.js'
-import type { BudgetRecord, PodRecord } from '../model/pods.js'
-import type { WorkloadPolicy } from '../model/spec.js'
-import { isWatched } from '../offer/offer-of-node.js'
-import { isFinished, podsAtOnce } from './workload.js'
+import { budgetsNear } from '../drain/budget-index.ts'
+import { selectsPod as isUnderBudget } from '../drain/disruption-budgets.ts'
+import { operatorOf } from '../drain/operator-budgets.ts'
+import type { BudgetRecord, PodRecord } from '../model/pods.ts'
+import type { WorkloadPolicy } from '../model/spec.ts'
+import { isWatched } from '../offer/offer-of-node.ts'
+import { isFinished, podsAtOnce } from './workload.ts'
 
 export interface Guards {
   readonly budgets: readonly BudgetRecord[]

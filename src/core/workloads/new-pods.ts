@@ -1,15 +1,15 @@
 // What the new pods of a rollout show about its nodes.
 
-import type { Change } from '../model/change.js'
-import { nameOf, runsApplications } from '../model/member.js'
-import type { PodRecord } from '../model/pods.js'
-import type { Disturbed } from '../model/workload-state.js'
-import type { ChangedNode } from './changed-nodes.js'
-import { isAvailable, isCreatedSince, isPlaceholder } from './pod-health.js'
-import type { PodLookup } from './pod-lookup.js'
-import { changedByName, hasStartedSince, provenPools } from './pool-proof.js'
-import type { Surroundings } from './surroundings.js'
-import { isDaemonSet, isFinished, sayUnready, workloadOf } from './workload.js'
+import type { Change } from '../model/change.ts'
+import { nameOf, runsApplications } from '../model/member.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { Disturbed } from '../model/workload-state.ts'
+import type { ChangedNode } from './changed-nodes.ts'
+import { isAvailable, isCreatedSince, isPlaceholder } from './pod-health.ts'
+import type { PodLookup } from './pod-lookup.ts'
+import { changedByName, hasStartedSince, provenPools } from './pool-proof.ts'
+import type { Surroundings } from './surroundings.ts'
+import { isDaemonSet, isFinished, sayUnready, workloadOf } from './workload.ts'
 
 /** True if the pod is on a changed node, and none of its containers has run. A held disk is no fault of that node. */
 export function isStuckOn(changed: Surroundings['changed'], pod: PodRecord): boolean {

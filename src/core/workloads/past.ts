@@ -1,7 +1,7 @@
-import { type Baseline, MOST_RUNNING } from '../model/baseline.js'
-import { keyOf } from '../model/machine-key.js'
-import type { Disturbed, Replicas, WorkloadId } from '../model/workload-state.js'
-import type { Surroundings } from './surroundings.js'
+import { type Baseline, MOST_RUNNING } from '../model/baseline.ts'
+import { keyOf } from '../model/machine-key.ts'
+import type { Disturbed, Replicas, WorkloadId } from '../model/workload-state.ts'
+import type { Surroundings } from './surroundings.ts'
 
 /** What noderoll remembers of all workloads. */
 export interface Memory {

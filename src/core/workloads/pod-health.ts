@@ -1,5 +1,5 @@
-import { type Crash, hasVolume, isSealed, type PodRecord } from '../model/pods.js'
-import type { Workload } from './workload.js'
+import { type Crash, hasVolume, isSealed, type PodRecord } from '../model/pods.ts'
+import type { Workload } from './workload.ts'
 
 /**
  * How well a pod is. Each rule names the level that it needs (docs/adr/0050).

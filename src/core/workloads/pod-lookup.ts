@@ -1,10 +1,10 @@
-import { groupBy } from '../model/group-by.js'
-import type { NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { isPlaceholder } from './pod-health.js'
-import { type Amounts, less, type Room, requestsOf, roomOn } from './room.js'
-import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from './workload.js'
+import { groupBy } from '../model/group-by.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { isPlaceholder } from './pod-health.ts'
+import { type Amounts, less, type Room, requestsOf, roomOn } from './room.ts'
+import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from './workload.ts'
 
 /** The name under which a lookup has the pods without a node. */
 export const NO_NODE = ''

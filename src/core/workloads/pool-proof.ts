@@ -1,8 +1,8 @@
 // Whether pods have proven a change. `hasRunPod`, the ledger and the slow start only remember these answers.
-import { nameOf } from '../model/member.js'
-import type { PodRecord } from '../model/pods.js'
-import type { ChangedNode } from './changed-nodes.js'
-import { type Health, isAtLeast, isCreatedSince, type Standard } from './pod-health.js'
+import { nameOf } from '../model/member.ts'
+import type { PodRecord } from '../model/pods.ts'
+import type { ChangedNode } from './changed-nodes.ts'
+import { type Health, isAtLeast, isCreatedSince, type Standard } from './pod-health.ts'
 
 /** By name, the nodes that run with the change, each with a time before its change. */
 export type ChangedNodes = ReadonlyMap<string, { readonly pool: string; readonly sinceMs: number }>

@@ -1,8 +1,8 @@
-import type { PodRecord } from '../model/pods.js'
-import { namespacesOf } from '../model/pods.js'
-import { isServing } from './pod-health.js'
-import type { PodLookup } from './pod-lookup.js'
-import { isOfOperator, workloadOf } from './workload.js'
+import type { PodRecord } from '../model/pods.ts'
+import { namespacesOf } from '../model/pods.ts'
+import { isServing } from './pod-health.ts'
+import type { PodLookup } from './pod-lookup.ts'
+import { isOfOperator, workloadOf } from './workload.ts'
 
 /** For example `role` (Patroni), `spilo-role` (Zalando) and `cnpg.io/instanceRole` (CloudNativePG). */
 const ROLE_LABEL = /role$/i

@@ -1,7 +1,7 @@
 // A workload that has recovered and failed again must then stay well for longer, as a restarted container must.
 
-import type { WorkloadId } from '../model/workload-state.js'
-import type { Judged } from './judgement.js'
+import type { WorkloadId } from '../model/workload-state.ts'
+import type { Judged } from './judgement.ts'
 
 /** The times count from the start of the wait. */
 export interface Healing {

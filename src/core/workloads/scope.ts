@@ -1,18 +1,18 @@
 // Which workloads a check judges, and what it remembers of them.
 
-import { isLeft, isOutOfService, reachedBy } from '../cluster/reach.js'
-import type { Baseline } from '../model/baseline.js'
-import type { Change } from '../model/change.js'
-import { acceptedWorkloads } from '../model/change.js'
-import type { Member } from '../model/member.js'
-import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.js'
-import type { RolloutSpec } from '../model/spec.js'
-import type { Disturbed, WorkloadId } from '../model/workload-state.js'
-import type { Subject } from './count.js'
-import { isExempt } from './exemptions.js'
-import type { Memory, Past } from './past.js'
-import { healthOf, isAtLeast, type Timing } from './pod-health.js'
-import { isDaemonSet, isFinished, missingPods, partsOf, workloadPolicy } from './workload.js'
+import { isLeft, isOutOfService, reachedBy } from '../cluster/reach.ts'
+import type { Baseline } from '../model/baseline.ts'
+import type { Change } from '../model/change.ts'
+import { acceptedWorkloads } from '../model/change.ts'
+import type { Member } from '../model/member.ts'
+import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.ts'
+import type { RolloutSpec } from '../model/spec.ts'
+import type { Disturbed, WorkloadId } from '../model/workload-state.ts'
+import type { Subject } from './count.ts'
+import { isExempt } from './exemptions.ts'
+import type { Memory, Past } from './past.ts'
+import { healthOf, isAtLeast, type Timing } from './pod-health.ts'
+import { isDaemonSet, isFinished, missingPods, partsOf, workloadPolicy } from './workload.ts'
 
 export type CheckedSpec = Pick<RolloutSpec, 'workloads' | 'settles'> & Partial<Pick<RolloutSpec, 'limits'>>
 

@@ -1,11 +1,11 @@
-import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
-import { type Remedy, risky } from '../findings/remedy.js'
-import { asSpecSelector, isSealed } from '../model/pods.js'
-import { wordsFor } from '../text/job-words.js'
-import { sayNames } from '../text/lists.js'
-import type { Count } from './count.js'
-import { isPrimary } from './primaries.js'
-import { isOfOperator, partsOf } from './workload.js'
+import { mayHoldData, withDataWarning } from '../drain/data-warning.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { asSpecSelector, isSealed } from '../model/pods.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { sayNames } from '../text/lists.ts'
+import type { Count } from './count.ts'
+import { isPrimary } from './primaries.ts'
+import { isOfOperator, partsOf } from './workload.ts'
 
 const MOST_SKIPPED = 5
 

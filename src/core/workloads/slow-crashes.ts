@@ -1,15 +1,15 @@
 // A leak ends a container only after many minutes. Many workloads have one anyway, so only a new one counts.
 
-import type { Baseline } from '../model/baseline.js'
-import type { Change } from '../model/change.js'
-import { keyOf } from '../model/machine-key.js'
-import { type PodRecord, podName } from '../model/pods.js'
-import { wordsFor } from '../text/job-words.js'
-import { sayNames } from '../text/lists.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { longestLoopSeconds, watchSecondsAfter } from './pod-health.js'
-import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
-import { isFinished, workloadOf } from './workload.js'
+import type { Baseline } from '../model/baseline.ts'
+import type { Change } from '../model/change.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { sayNames } from '../text/lists.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { longestLoopSeconds, watchSecondsAfter } from './pod-health.ts'
+import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.ts'
+import { isFinished, workloadOf } from './workload.ts'
 
 /** The runs of one leak differ by up to this factor. */
 const SPREAD = 2

@@ -1,19 +1,19 @@
 // What judged workloads mean for a wait: it goes on, ends, or fails.
 
-import { mayLackOthers, needingMachine } from '../drain/evicted.js'
-import type { LostPods } from '../model/lost-pods.js'
-import { isMaintenance, isMove } from '../model/node-drain.js'
-import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.js'
-import type { Harm } from '../model/steering-state.js'
-import type { WorkloadId } from '../model/workload-state.js'
-import { wordsFor } from '../text/job-words.js'
-import { sayTimeSpan } from '../time/time-span.js'
-import { bearableGaps, gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
-import type { Gap } from './causes.js'
-import type { ChangedNode } from './changed-nodes.js'
-import { hadOf, isDownSinceBaseline } from './count.js'
-import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
-import { limitOf } from './limit.js'
+import { mayLackOthers, needingMachine } from '../drain/evicted.ts'
+import type { LostPods } from '../model/lost-pods.ts'
+import { isMaintenance, isMove } from '../model/node-drain.ts'
+import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.ts'
+import type { Harm } from '../model/steering-state.ts'
+import type { WorkloadId } from '../model/workload-state.ts'
+import { wordsFor } from '../text/job-words.ts'
+import { sayTimeSpan } from '../time/time-span.ts'
+import { bearableGaps, gapsInLimit, hasRecovered, undecidedPods } from './allowance.ts'
+import type { Gap } from './causes.ts'
+import type { ChangedNode } from './changed-nodes.ts'
+import { hadOf, isDownSinceBaseline } from './count.ts'
+import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.ts'
+import { limitOf } from './limit.ts'
 import {
   hasSurvivedStart,
   isAtLeast,
@@ -21,11 +21,11 @@ import {
   mayCrashAgain,
   type Timing,
   watchSecondsAfter,
-} from './pod-health.js'
-import { type Healings, healingsAfter } from './relapse.js'
-import { skipRemedies } from './skip-remedies.js'
-import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
-import { isDaemonSet, isOfOperator } from './workload.js'
+} from './pod-health.ts'
+import { type Healings, healingsAfter } from './relapse.ts'
+import { skipRemedies } from './skip-remedies.ts'
+import { isLate, isOnChanged, type Surroundings } from './surroundings.ts'
+import { isDaemonSet, isOfOperator } from './workload.ts'
 
 export type Occasion =
   /** These workloads keep the next node from starting. */

@@ -1,9 +1,9 @@
-import { groupBy } from '../model/group-by.js'
-import { keyOf } from '../model/machine-key.js'
-import { awaitsUnseal, type LabelSelector, type PodRecord, podName } from '../model/pods.js'
-import type { MaxUnavailable } from '../model/pool.js'
-import type { RolloutSpec, WorkloadPolicy } from '../model/spec.js'
-import type { Replicas, WorkloadId } from '../model/workload-state.js'
+import { groupBy } from '../model/group-by.ts'
+import { keyOf } from '../model/machine-key.ts'
+import { awaitsUnseal, type LabelSelector, type PodRecord, podName } from '../model/pods.ts'
+import type { MaxUnavailable } from '../model/pool.ts'
+import type { RolloutSpec, WorkloadPolicy } from '../model/spec.ts'
+import type { Replicas, WorkloadId } from '../model/workload-state.ts'
 
 export interface Workload extends Replicas, Pick<PodRecord, 'runsAlone'> {
   /** By the worker's clock. Missing for the workload of an operator. */

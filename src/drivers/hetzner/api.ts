@@ -1,9 +1,9 @@
 import type { ZodType } from 'zod'
-import { DriverError } from '../driver-error.js'
-import { type HttpReply, httpSender, type SendHttp } from '../http.js'
-import type { DriverSettings } from '../http-driver.js'
-import { HetznerError, SET_TOKEN } from './hetzner-error.js'
-import { errorReply, type Page } from './replies.js'
+import { DriverError } from '../driver-error.ts'
+import { type HttpReply, httpSender, type SendHttp } from '../http.ts'
+import type { DriverSettings } from '../http-driver.ts'
+import { HetznerError, SET_TOKEN } from './hetzner-error.ts'
+import { errorReply, type Page } from './replies.ts'
 
 const LARGEST_PAGE = 50
 /** A project regains one request each second. `RateLimit-Reset` is no help: it names the time when all are back. */

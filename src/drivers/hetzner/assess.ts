@@ -1,8 +1,8 @@
-import type { Assessment, ProgramChange } from '../../ports/program.js'
-import { SET_TOKEN } from './hetzner-error.js'
-import { sizeOf } from './machine.js'
-import type { Project } from './project.js'
-import type { OfferedType, Server, TypeInLocation } from './replies.js'
+import type { Assessment, ProgramChange } from '../../ports/program.ts'
+import { SET_TOKEN } from './hetzner-error.ts'
+import { sizeOf } from './machine.ts'
+import type { Project } from './project.ts'
+import type { OfferedType, Server, TypeInLocation } from './replies.ts'
 
 const NEW_PRICE =
   "a change of the type can end a server's old price, and a change back does not restore it. Compare your invoice with Hetzner's present prices first"

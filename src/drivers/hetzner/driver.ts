@@ -1,14 +1,14 @@
 // The driver for Hetzner Cloud (docs/hetzner.md).
-import type { ProgramAnswer, ProgramChange, Verb } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import type { DriverRequest, DriverSettings, HttpDriver } from '../http-driver.js'
-import { Api } from './api.js'
-import { assess, whyNoRestart } from './assess.js'
-import { HetznerError } from './hetzner-error.js'
-import { describeServer } from './machine.js'
-import { Polls } from './polls.js'
-import { Project } from './project.js'
-import type { Server } from './replies.js'
+import type { ProgramAnswer, ProgramChange, Verb } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import type { DriverRequest, DriverSettings, HttpDriver } from '../http-driver.ts'
+import { Api } from './api.ts'
+import { assess, whyNoRestart } from './assess.ts'
+import { HetznerError } from './hetzner-error.ts'
+import { describeServer } from './machine.ts'
+import { Polls } from './polls.ts'
+import { Project } from './project.ts'
+import type { Server } from './replies.ts'
 
 /** noderoll describes a server right before each other verb. */
 const JUST_READ_MS = 1_000

@@ -1,6 +1,6 @@
-import type { ErrorKind } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import type { ReportedError } from './replies.js'
+import type { ErrorKind } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import type { ReportedError } from './replies.ts'
 
 export const SET_TOKEN = "set HCLOUD_TOKEN to a Read & Write token of the servers' project (docs/hetzner.md)"
 const OTHER_TYPE = 'try again later, or choose another offering'

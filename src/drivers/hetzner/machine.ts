@@ -1,7 +1,7 @@
-import type { PowerState } from '../../core/model/machine.js'
-import type { ExactSize } from '../../core/program/size-name.js'
-import type { DescribedMachine } from '../../ports/program.js'
-import type { Action, Server, ServerType } from './replies.js'
+import type { PowerState } from '../../core/model/machine.ts'
+import type { ExactSize } from '../../core/program/size-name.ts'
+import type { DescribedMachine } from '../../ports/program.ts'
+import type { Action, Server, ServerType } from './replies.ts'
 
 const POWER: Readonly<Record<string, PowerState>> = {
   running: 'running',

@@ -1,5 +1,5 @@
-import type { Project } from './project.js'
-import type { Action, Server } from './replies.js'
+import type { Project } from './project.ts'
+import type { Action, Server } from './replies.ts'
 
 const SHORTEST_PAUSE_MS = 2_000
 const LONGEST_PAUSE_MS = 15_000

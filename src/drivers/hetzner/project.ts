@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Api } from './api.js'
-import { HetznerError, nullIfNotFound } from './hetzner-error.js'
+import type { Api } from './api.ts'
+import { HetznerError, nullIfNotFound } from './hetzner-error.ts'
 import {
   type Action,
   actionReply,
@@ -9,7 +9,7 @@ import {
   serverReply,
   serversPage,
   typesPage,
-} from './replies.js'
+} from './replies.ts'
 
 const ID = /^\d+$/
 const TYPES_VALID_MS = 30_000

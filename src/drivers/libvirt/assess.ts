@@ -1,11 +1,11 @@
 import type { Element } from '@xmldom/xmldom'
-import type { Assessment, ProgramChange } from '../../ports/program.js'
-import { all, has, parseAll, textAt } from '../xml.js'
-import { type Domain, readDefinition } from './domains.js'
-import { missingParts } from './missing-parts.js'
-import { pendingEdits } from './pending-edits.js'
-import { diskRefusals } from './root-disk.js'
-import { sizeOf, sizeRefusals, withSize } from './size.js'
+import type { Assessment, ProgramChange } from '../../ports/program.ts'
+import { all, has, parseAll, textAt } from '../xml.ts'
+import { type Domain, readDefinition } from './domains.ts'
+import { missingParts } from './missing-parts.ts'
+import { pendingEdits } from './pending-edits.ts'
+import { diskRefusals } from './root-disk.ts'
+import { sizeOf, sizeRefusals, withSize } from './size.ts'
 
 /** The plan asks this, and each stop and resize asks again. */
 export async function refusalsOf(domain: Domain, definition: Element, change: ProgramChange): Promise<string[]> {

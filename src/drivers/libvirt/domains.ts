@@ -1,8 +1,8 @@
 import type { Element } from '@xmldom/xmldom'
-import type { DescribedMachine } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import { parseAll, textAt } from '../xml.js'
-import type { Hypervisor } from './hypervisor.js'
+import type { DescribedMachine } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import { parseAll, textAt } from '../xml.ts'
+import type { Hypervisor } from './hypervisor.ts'
 
 type State = Pick<DescribedMachine, 'power' | 'whyUnknown'>
 

@@ -1,10 +1,10 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.js'
-import { inShell } from '../../core/text/shell-word.js'
-import type { ErrorKind } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
+import { parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.ts'
+import { inShell } from '../../core/text/shell-word.ts'
+import type { ErrorKind } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
 
 /** Shorter than noderoll's limit, so that the error can name the silent hypervisor. */
 const LIMIT_SECONDS = 15

@@ -1,11 +1,11 @@
 // The driver for libvirt. It runs as a program of its own, and knows only the contract in src/ports/program.ts.
 import { json } from 'node:stream/consumers'
-import { LOGINS_AT_ONCE } from '../../core/program/libvirt-uri.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import { CONTRACT_VERSION, type ProgramAnswer, type ProgramRequest } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import { Hypervisor } from './hypervisor.js'
-import { answerTo } from './verbs.js'
+import { LOGINS_AT_ONCE } from '../../core/program/libvirt-uri.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import { CONTRACT_VERSION, type ProgramAnswer, type ProgramRequest } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import { Hypervisor } from './hypervisor.ts'
+import { answerTo } from './verbs.ts'
 
 const hypervisors: Hypervisor[] = []
 let answer: ProgramAnswer

@@ -1,7 +1,7 @@
 import type { Element } from '@xmldom/xmldom'
-import { all, textAt } from '../xml.js'
-import type { Domain } from './domains.js'
-import type { Hypervisor } from './hypervisor.js'
+import { all, textAt } from '../xml.ts'
+import type { Domain } from './domains.ts'
+import type { Hypervisor } from './hypervisor.ts'
 
 const SOURCE = ['pool', 'volume', 'file', 'dev'] as const
 

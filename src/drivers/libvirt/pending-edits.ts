@@ -1,6 +1,6 @@
 import type { Element } from '@xmldom/xmldom'
-import { all, has } from '../xml.js'
-import { mebibytesAt, sizeOf } from './size.js'
+import { all, has } from '../xml.ts'
+import { mebibytesAt, sizeOf } from './size.ts'
 
 /** libvirt rewrites these parts at each start, or they do not reach the guest. */
 const NOT_COMPARED = [

@@ -1,6 +1,6 @@
 import type { Element } from '@xmldom/xmldom'
-import { all, has, parseAll, textAt } from '../xml.js'
-import type { Domain } from './domains.js'
+import { all, has, parseAll, textAt } from '../xml.ts'
+import type { Domain } from './domains.ts'
 
 /** The first writable disk in the boot order. */
 function rootDiskOf(xml: Element): Element | undefined {

@@ -1,6 +1,6 @@
 import type { Element } from '@xmldom/xmldom'
-import type { ExactSize } from '../../core/program/size-name.js'
-import { all, has, textAt, toXml } from '../xml.js'
+import type { ExactSize } from '../../core/program/size-name.ts'
+import { all, has, textAt, toXml } from '../xml.ts'
 
 /** What the guest gets: no spare CPUs, and no memory that a balloon holds. */
 export function sizeOf(xml: Element): ExactSize {

@@ -1,12 +1,12 @@
 import type { Element } from '@xmldom/xmldom'
-import type { DescribedMachine, ProgramAnswer, ProgramChange, ProgramRequest } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import { has } from '../xml.js'
-import { assess, refusalsOf } from './assess.js'
-import { type Domain, readDefinition, readDomains } from './domains.js'
-import type { Hypervisor } from './hypervisor.js'
-import { readRootDiskGiB, rootVolumeOf } from './root-disk.js'
-import { sizeOf, withSize } from './size.js'
+import type { DescribedMachine, ProgramAnswer, ProgramChange, ProgramRequest } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import { has } from '../xml.ts'
+import { assess, refusalsOf } from './assess.ts'
+import { type Domain, readDefinition, readDomains } from './domains.ts'
+import type { Hypervisor } from './hypervisor.ts'
+import { readRootDiskGiB, rootVolumeOf } from './root-disk.ts'
+import { sizeOf, withSize } from './size.ts'
 
 const ACTS = new Map(Object.entries({ stop, resize, start }))
 

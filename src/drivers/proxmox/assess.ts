@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { Assessment, ProgramChange } from '../../ports/program.js'
-import { type Api, StatusError } from './api.js'
-import { lowerBalloonOf, sizeOf } from './config.js'
-import { checkRights } from './rights.js'
-import { type Guest, type Host, hostList, pendingList, type VmConfig, vmConfig } from './schema.js'
-import type { Vm } from './vms.js'
+import type { Assessment, ProgramChange } from '../../ports/program.ts'
+import { type Api, StatusError } from './api.ts'
+import { lowerBalloonOf, sizeOf } from './config.ts'
+import { checkRights } from './rights.ts'
+import { type Guest, type Host, hostList, pendingList, type VmConfig, vmConfig } from './schema.ts'
+import type { Vm } from './vms.ts'
 
 /** The default is 60 s. After this time, the HA manager cuts the power of its VMs. */
 export const SHUTDOWN_SECONDS = 3600

@@ -1,10 +1,10 @@
-import type { ProgramAnswer, ProgramChange } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import { type Api, kindOf } from './api.js'
-import { assess, SHUTDOWN_SECONDS } from './assess.js'
-import { rootDiskOf, sizeOf } from './config.js'
-import { clusterStatus, taskLog, taskStatus } from './schema.js'
-import type { Vm } from './vms.js'
+import type { ProgramAnswer, ProgramChange } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import { type Api, kindOf } from './api.ts'
+import { assess, SHUTDOWN_SECONDS } from './assess.ts'
+import { rootDiskOf, sizeOf } from './config.ts'
+import { clusterStatus, taskLog, taskStatus } from './schema.ts'
+import type { Vm } from './vms.ts'
 
 export async function stop(api: Api, vm: Vm): Promise<string | null> {
   if (vm.status.status === 'stopped') return null

@@ -1,5 +1,5 @@
-import type { ExactSize } from '../../core/program/size-name.js'
-import type { VmConfig } from './schema.js'
+import type { ExactSize } from '../../core/program/size-name.ts'
+import type { VmConfig } from './schema.ts'
 
 interface Size extends ExactSize {
   readonly sockets: number

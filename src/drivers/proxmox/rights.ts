@@ -1,8 +1,8 @@
-import type { ProgramChange } from '../../ports/program.js'
-import type { Api } from './api.js'
-import { rootDiskOf } from './config.js'
-import { rightsByPath } from './schema.js'
-import type { Vm } from './vms.js'
+import type { ProgramChange } from '../../ports/program.ts'
+import type { Api } from './api.ts'
+import { rootDiskOf } from './config.ts'
+import { rightsByPath } from './schema.ts'
+import type { Vm } from './vms.ts'
 
 interface Verdict {
   /** Completes the sentence "VM 101 …". */

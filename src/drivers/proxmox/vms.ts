@@ -1,10 +1,10 @@
-import { inShell } from '../../core/text/shell-word.js'
-import { inParallel } from '../../ports/in-parallel.js'
-import type { DescribedMachine } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import type { Api } from './api.js'
-import { rootDiskOf, sizeOf, uuidOf } from './config.js'
-import { type Guest, taskList, type VmConfig, type VmStatus, vmConfig, vmStatus } from './schema.js'
+import { inShell } from '../../core/text/shell-word.ts'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { DescribedMachine } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import type { Api } from './api.ts'
+import { rootDiskOf, sizeOf, uuidOf } from './config.ts'
+import { type Guest, taskList, type VmConfig, type VmStatus, vmConfig, vmStatus } from './schema.ts'
 
 const READS_AT_ONCE = 8
 

@@ -1,16 +1,16 @@
 // The driver for vSphere (docs/vsphere.md).
 import type { Element } from '@xmldom/xmldom'
-import type { ProgramAnswer, ProgramChange, Verb } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import type { DriverRequest, DriverSettings, HttpDriver } from '../http-driver.js'
-import { all, toXml } from '../xml.js'
-import { listVms, readVm } from './inventory.js'
-import { readIfVisible } from './properties.js'
-import { assess, dataRefusals } from './refusals.js'
-import { field, localizedFault } from './soap.js'
-import { readSurroundings } from './surroundings.js'
-import { type Api, VCenter } from './vcenter.js'
-import { KIB_PER_GIB, rootDiskOf, type Vm } from './vm.js'
+import type { ProgramAnswer, ProgramChange, Verb } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import type { DriverRequest, DriverSettings, HttpDriver } from '../http-driver.ts'
+import { all, toXml } from '../xml.ts'
+import { listVms, readVm } from './inventory.ts'
+import { readIfVisible } from './properties.ts'
+import { assess, dataRefusals } from './refusals.ts'
+import { field, localizedFault } from './soap.ts'
+import { readSurroundings } from './surroundings.ts'
+import { type Api, VCenter } from './vcenter.ts'
+import { KIB_PER_GIB, rootDiskOf, type Vm } from './vm.ts'
 
 export function openDriver(settings: DriverSettings): HttpDriver {
   const vCenter = new VCenter(settings)

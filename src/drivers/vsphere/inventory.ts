@@ -1,10 +1,10 @@
-import type { DescribedMachine } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import { type Found, readObjects, traversal } from './properties.js'
-import { DETAILS } from './refusals.js'
-import { field, isFault, type Reference, referenceIn } from './soap.js'
-import type { Api } from './vcenter.js'
-import { BASICS, describeVm, type Vm } from './vm.js'
+import type { DescribedMachine } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import { type Found, readObjects, traversal } from './properties.ts'
+import { DETAILS } from './refusals.ts'
+import { field, isFault, type Reference, referenceIn } from './soap.ts'
+import type { Api } from './vcenter.ts'
+import { BASICS, describeVm, type Vm } from './vm.ts'
 
 const TASKS = { Task: ['info.state', 'info.entity', 'info.descriptionId'] }
 /** Shorter than the limit of a call, so that the error can name the remedy. */

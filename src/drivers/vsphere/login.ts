@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { unescape as percentDecoded } from 'node:querystring'
-import type { Variables } from '../../core/program/built-in-drivers.js'
-import { DriverError } from '../driver-error.js'
+import type { Variables } from '../../core/program/built-in-drivers.ts'
+import { DriverError } from '../driver-error.ts'
 
 /** Reads the login as govc does: each variable overrides its part of GOVC_URL, and can be the path of a file. */
 export function readLogin(env: Variables): { readonly user: string; readonly password: string } {

@@ -1,7 +1,7 @@
 import type { Element } from '@xmldom/xmldom'
-import { all, textAt } from '../xml.js'
-import { type Fault, field, isFault, localizedFault, type Reference, referenceIn } from './soap.js'
-import type { Api } from './vcenter.js'
+import { all, textAt } from '../xml.ts'
+import { type Fault, field, isFault, localizedFault, type Reference, referenceIn } from './soap.ts'
+import type { Api } from './vcenter.ts'
 
 /** Parsing blocks the worker, so each page is small. */
 const OBJECTS_PER_PAGE = 100

@@ -1,8 +1,8 @@
 // Pure decisions: what would fail after the stop of a VM, hang in it, or lose data.
-import type { Assessment, ProgramChange } from '../../ports/program.js'
-import { all, has, textAt } from '../xml.js'
-import { typeOf } from './soap.js'
-import { devicesOf, rootDiskOf, type Vm } from './vm.js'
+import type { Assessment, ProgramChange } from '../../ports/program.ts'
+import { all, has, textAt } from '../xml.ts'
+import { typeOf } from './soap.ts'
+import { devicesOf, rootDiskOf, type Vm } from './vm.ts'
 
 /** The further properties of a VM that its assessment needs. */
 export const DETAILS: readonly string[] = [

@@ -1,9 +1,9 @@
 // The XML of the vSphere Web Services API. vSphere requires the fields of a request in the order of its schema.
 import { DOMParser, type Element } from '@xmldom/xmldom'
-import type { ErrorKind } from '../../ports/program.js'
-import { DriverError } from '../driver-error.js'
-import type { HttpReply } from '../http.js'
-import { all, textAt } from '../xml.js'
+import type { ErrorKind } from '../../ports/program.ts'
+import { DriverError } from '../driver-error.ts'
+import type { HttpReply } from '../http.ts'
+import { all, textAt } from '../xml.ts'
 
 const SOAP = 'http://schemas.xmlsoap.org/soap/envelope/'
 const XSI = 'http://www.w3.org/2001/XMLSchema-instance'

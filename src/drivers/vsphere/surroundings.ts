@@ -1,11 +1,11 @@
-import type { ProgramChange } from '../../ports/program.js'
-import { all, textAt } from '../xml.js'
-import { readActiveTasks } from './inventory.js'
-import { readIfVisible } from './properties.js'
-import { type Host, rightsOnVm, type Surroundings } from './refusals.js'
-import { field, type Reference, referenceIn } from './soap.js'
-import type { Api } from './vcenter.js'
-import { rootDiskOf, type Vm } from './vm.js'
+import type { ProgramChange } from '../../ports/program.ts'
+import { all, textAt } from '../xml.ts'
+import { readActiveTasks } from './inventory.ts'
+import { readIfVisible } from './properties.ts'
+import { type Host, rightsOnVm, type Surroundings } from './refusals.ts'
+import { field, type Reference, referenceIn } from './soap.ts'
+import type { Api } from './vcenter.ts'
+import { rootDiskOf, type Vm } from './vm.ts'
 
 const ON_DATASTORE = ['Datastore.AllocateSpace']
 

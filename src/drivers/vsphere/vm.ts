@@ -1,8 +1,8 @@
 import type { Element } from '@xmldom/xmldom'
-import type { DescribedMachine } from '../../ports/program.js'
-import { all, has, textAt } from '../xml.js'
-import type { Found } from './properties.js'
-import { typeOf } from './soap.js'
+import type { DescribedMachine } from '../../ports/program.ts'
+import { all, has, textAt } from '../xml.ts'
+import type { Found } from './properties.ts'
+import { typeOf } from './soap.ts'
 
 export const KIB_PER_GIB = 2 ** 20
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { NoderollError } from '../../client/noderoll-error.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
 import {
   BUILT_IN_DRIVERS,
   BUILT_IN_NAMES,
@@ -7,12 +7,12 @@ import {
   isBuiltIn,
   PROXMOX,
   type Variables,
-} from '../../core/program/built-in-drivers.js'
-import { LIBVIRT } from '../../core/program/libvirt-uri.js'
-import { loginTargets } from '../../core/program/login-targets.js'
-import { passwordProblems, withoutPassword } from '../../core/program/target-password.js'
-import type { Recognized } from '../../providers/provider.js'
-import { isExecutableFile } from '../executable-file.js'
+} from '../../core/program/built-in-drivers.ts'
+import { LIBVIRT } from '../../core/program/libvirt-uri.ts'
+import { loginTargets } from '../../core/program/login-targets.ts'
+import { passwordProblems, withoutPassword } from '../../core/program/target-password.ts'
+import type { Recognized } from '../../providers/provider.ts'
+import { isExecutableFile } from '../executable-file.ts'
 
 export interface DriverOptions {
   readonly libvirt?: readonly string[] | undefined

@@ -1,4 +1,4 @@
-import { nameWithId, SHARED_NAMES, sharedNameBeforeId } from '../../core/cluster/cluster-name.js'
+import { nameWithId, SHARED_NAMES, sharedNameBeforeId } from '../../core/cluster/cluster-name.ts'
 
 export interface NameSources {
   readonly context: string

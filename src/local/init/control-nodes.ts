@@ -1,11 +1,11 @@
 import { hostname as thisComputer } from 'node:os'
-import { expectedVoters } from '../../core/cluster/quorum.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.js'
-import { sayNames } from '../../core/text/lists.js'
-import type { Deadline } from '../../ports/deadline.js'
-import { type EtcdCluster, openEtcdApiServer } from '../../providers/etcd/control-planes.js'
-import type { EtcdSection } from './etcd-section.js'
+import { expectedVoters } from '../../core/cluster/quorum.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import { type EtcdCluster, openEtcdApiServer } from '../../providers/etcd/control-planes.ts'
+import type { EtcdSection } from './etcd-section.ts'
 
 const ON_A_NODE =
   'This computer has the name of a node. noderoll cannot start its own VM again, so run it outside the cluster'

@@ -1,13 +1,13 @@
 import { parse } from 'yaml'
-import { checkRollout } from '../../client/check-request.js'
-import { membership } from '../../core/cluster/membership.js'
-import { knownBehind } from '../../core/groups/bootstrap.js'
-import { sayDifference } from '../../core/model/difference.js'
-import { differences } from '../../core/pools/differences.js'
-import { effectivePools, poolsInForce, settingsOfPool } from '../../core/pools/settings.js'
-import { poolsOfSettings } from '../../core/pools/stored-pools.js'
-import { counted, sayNames } from '../../core/text/lists.js'
-import type { Survey } from './survey.js'
+import { checkRollout } from '../../client/check-request.ts'
+import { membership } from '../../core/cluster/membership.ts'
+import { knownBehind } from '../../core/groups/bootstrap.ts'
+import { sayDifference } from '../../core/model/difference.ts'
+import { differences } from '../../core/pools/differences.ts'
+import { effectivePools, poolsInForce, settingsOfPool } from '../../core/pools/settings.ts'
+import { poolsOfSettings } from '../../core/pools/stored-pools.ts'
+import { counted, sayNames } from '../../core/text/lists.ts'
+import type { Survey } from './survey.ts'
 
 /** A new spec is not always idle: a scale set can have a newer model, and an earlier rollout can have stored settings. */
 export function dueWarnings({ found }: Survey, specText: string): string[] {

@@ -1,17 +1,17 @@
-import type { NodeRecord } from '../../core/model/node.js'
-import { isWorkerNode } from '../../core/pools/guess-pools.js'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { isWorkerNode } from '../../core/pools/guess-pools.ts'
 import {
   BUILT_IN_DRIVERS,
   BUILT_IN_NAMES,
   type BuiltInName,
   isBuiltIn,
   type Variables,
-} from '../../core/program/built-in-drivers.js'
-import { loginTargets } from '../../core/program/login-targets.js'
-import type { Deadline } from '../../ports/deadline.js'
-import type { Recognized } from '../../providers/provider.js'
-import { MACHINES } from '../../providers/table.js'
-import { builtInSection } from './chosen-driver.js'
+} from '../../core/program/built-in-drivers.ts'
+import { loginTargets } from '../../core/program/login-targets.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import type { Recognized } from '../../providers/provider.ts'
+import { MACHINES } from '../../providers/table.ts'
+import { builtInSection } from './chosen-driver.ts'
 
 const NO_CLOUD = `the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, add --force --program with ${BUILT_IN_NAMES}, or the path of your own driver`
 

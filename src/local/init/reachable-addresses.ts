@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises'
 import { BlockList, isIP } from 'node:net'
-import type { NodeRecord } from '../../core/model/node.js'
-import { hostOf } from '../../http/proxy-variables.js'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { hostOf } from '../../http/proxy-variables.ts'
 
 const PRIVATE = new BlockList()
 PRIVATE.addSubnet('10.0.0.0', 8)

@@ -1,13 +1,13 @@
-import { NoderollError } from '../../client/noderoll-error.js'
-import type { KubernetesAccess } from '../../core/model/spec.js'
-import type { Connections } from '../../ports/connections.js'
-import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
-import { PortError, portErrorKind } from '../../ports/errors.js'
-import { withSlowReads } from '../../ports/slow-reads.js'
-import { KubernetesApi } from '../../providers/kubernetes/client/api.js'
-import { kubernetesCluster } from '../../providers/kubernetes/cluster.js'
-import { ownLogin } from '../../providers/kubernetes/kubeconfig/own-login.js'
-import { kubernetesRecords } from '../../providers/kubernetes/records/records.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import type { KubernetesAccess } from '../../core/model/spec.ts'
+import type { Connections } from '../../ports/connections.ts'
+import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.ts'
+import { PortError, portErrorKind } from '../../ports/errors.ts'
+import { withSlowReads } from '../../ports/slow-reads.ts'
+import { KubernetesApi } from '../../providers/kubernetes/client/api.ts'
+import { kubernetesCluster } from '../../providers/kubernetes/cluster.ts'
+import { ownLogin } from '../../providers/kubernetes/kubeconfig/own-login.ts'
+import { kubernetesRecords } from '../../providers/kubernetes/records/records.ts'
 
 const READ_MS = 120_000
 

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
-import { BUILT_IN_NAMES } from '../../core/program/built-in-drivers.js'
-import { inUsualSpelling } from '../../core/program/size-name.js'
-import type { RehearsalOptions } from './rehearse.js'
+import { BUILT_IN_NAMES } from '../../core/program/built-in-drivers.ts'
+import { inUsualSpelling } from '../../core/program/size-name.ts'
+import type { RehearsalOptions } from './rehearse.ts'
 
 export function asRehearsal(command: Command): Command {
   return command
@@ -15,7 +15,7 @@ export function asRehearsal(command: Command): Command {
     .option('--timeout <seconds>', 'Limit the resize, and again the restore (default: 900)', wholeNumber, 900)
     .option('--yes', 'Do not ask')
     .action(async (program: string, options: RehearsalOptions) => {
-      const { rehearse } = await import('./rehearse.js')
+      const { rehearse } = await import('./rehearse.ts')
       process.exitCode = (await rehearse(program, options)) ? 0 : 1
     })
 }

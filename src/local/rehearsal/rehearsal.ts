@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hasOffering, type Machine, sayPower } from '../../core/model/machine.js'
-import { sizeInName } from '../../core/program/size-name.js'
-import { type Deadline, unlessAborted } from '../../ports/deadline.js'
-import { PortError, portErrorKind } from '../../ports/errors.js'
-import type { DescribedMachine, ProgramAnswer, ProgramChange } from '../../ports/program.js'
-import type { About, Driver } from '../../providers/program/driver.js'
-import { changeOf, toMachine, whyNoSize } from '../../providers/program/machine.js'
-import { hasResult, LAG_MS, type Sent } from '../../providers/program/machines.js'
+import { hasOffering, type Machine, sayPower } from '../../core/model/machine.ts'
+import { sizeInName } from '../../core/program/size-name.ts'
+import { type Deadline, unlessAborted } from '../../ports/deadline.ts'
+import { PortError, portErrorKind } from '../../ports/errors.ts'
+import type { DescribedMachine, ProgramAnswer, ProgramChange } from '../../ports/program.ts'
+import type { About, Driver } from '../../providers/program/driver.ts'
+import { changeOf, toMachine, whyNoSize } from '../../providers/program/machine.ts'
+import { hasResult, LAG_MS, type Sent } from '../../providers/program/machines.ts'
 
 const PAUSE_MS = 1_000
 /** The restore stops a VM right after its start, and a guest that is still booting misses the power button. */

@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import type { AzureClient } from '../azure/client.js'
-import { groupId, partsOf } from '../azure/ids.js'
-import type { AzureOptions } from '../azure/options.js'
-import { Remembered } from '../azure/remembered.js'
-import { availabilitySetAnswer, type PlacementGroup, placementGroupAnswer } from './schema.js'
+import type { AzureClient } from '../azure/client.ts'
+import { groupId, partsOf } from '../azure/ids.ts'
+import type { AzureOptions } from '../azure/options.ts'
+import { Remembered } from '../azure/remembered.ts'
+import { availabilitySetAnswer, type PlacementGroup, placementGroupAnswer } from './schema.ts'
 
 const SECONDS = 30
 

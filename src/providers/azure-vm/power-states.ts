@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { portErrorKind } from '../../ports/errors.js'
-import type { AzureClient } from '../azure/client.js'
-import { instanceView } from '../azure/schema.js'
-import type { AzureVm } from './schema.js'
+import { portErrorKind } from '../../ports/errors.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { instanceView } from '../azure/schema.ts'
+import type { AzureVm } from './schema.ts'
 
 const statusAnswer = z.object({ id: z.string(), instanceView })
 

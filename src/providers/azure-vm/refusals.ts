@@ -1,12 +1,12 @@
-import type { Machine } from '../../core/model/machine.js'
-import type { MachineChange } from '../../ports/machines.js'
-import { partsOf } from '../azure/ids.js'
-import { managerOf, sayBelongsToAks } from '../azure/other-managers.js'
-import { osDiskRefusals, sizeRefusals } from '../azure/size-refusals.js'
-import { regionRefusals, type Size } from '../azure/sizes.js'
-import type { AvailabilitySet, Groups } from './groups.js'
-import { isEphemeral } from './machine.js'
-import type { AzureVm, PlacementGroup } from './schema.js'
+import type { Machine } from '../../core/model/machine.ts'
+import type { MachineChange } from '../../ports/machines.ts'
+import { partsOf } from '../azure/ids.ts'
+import { managerOf, sayBelongsToAks } from '../azure/other-managers.ts'
+import { osDiskRefusals, sizeRefusals } from '../azure/size-refusals.ts'
+import { regionRefusals, type Size } from '../azure/sizes.ts'
+import type { AvailabilitySet, Groups } from './groups.ts'
+import { isEphemeral } from './machine.ts'
+import type { AzureVm, PlacementGroup } from './schema.ts'
 
 /** The planned settings of one VM, and the data that noderoll needs to check whether the VM can get these settings. */
 export interface Question extends MachineChange {

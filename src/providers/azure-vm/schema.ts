@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { instanceView, reference, resource, text, texts } from '../azure/schema.js'
+import { instanceView, reference, resource, text, texts } from '../azure/schema.ts'
 
 const managedDisk = z.object({ id: text, storageAccountType: text }).nullish()
 

@@ -1,5 +1,5 @@
-import { operationOf, powerOf } from '../azure/state.js'
-import type { AzureDisk, AzureVm } from './schema.js'
+import { operationOf, powerOf } from '../azure/state.ts'
+import type { AzureDisk, AzureVm } from './schema.ts'
 
 /** The last known state of each VM. The state may be out of date, so read the VM again before a change. */
 export class SeenVms {

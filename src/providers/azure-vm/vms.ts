@@ -1,12 +1,12 @@
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Freshness } from '../../ports/machines.js'
-import type { AzureClient } from '../azure/client.js'
-import { partsOf } from '../azure/ids.js'
-import { powerOf } from '../azure/state.js'
-import { hasTag } from '../azure/tags.js'
-import { listInstanceViews } from './power-states.js'
-import { type AzureDisk, type AzureVm, diskAnswer, vmAnswer } from './schema.js'
-import type { SeenVms } from './seen-vms.js'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Freshness } from '../../ports/machines.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { partsOf } from '../azure/ids.ts'
+import { powerOf } from '../azure/state.ts'
+import { hasTag } from '../azure/tags.ts'
+import { listInstanceViews } from './power-states.ts'
+import { type AzureDisk, type AzureVm, diskAnswer, vmAnswer } from './schema.ts'
+import type { SeenVms } from './seen-vms.ts'
 
 /** A list leaves room for the reads of other steps. */
 const READS_AT_ONCE = 16

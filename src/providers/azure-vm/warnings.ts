@@ -1,4 +1,4 @@
-import type { SizeChange } from '../azure/quotas.js'
+import type { SizeChange } from '../azure/quotas.ts'
 
 /** Returns the side effects of the planned changes, such as lost data on temp disks. */
 export function warningsOf(changes: readonly SizeChange[]): string[] {

@@ -1,7 +1,7 @@
-import type { Difference } from '../../core/model/difference.js'
-import { tagOf } from '../azure/tags.js'
-import { imageDifference } from './image.js'
-import type { Instance, ScaleSet } from './schema.js'
+import type { Difference } from '../../core/model/difference.ts'
+import { tagOf } from '../azure/tags.ts'
+import { imageDifference } from './image.ts'
+import type { Instance, ScaleSet } from './schema.ts'
 
 /**
  * Azure never returns the bootstrap data (custom data) of a scale set. So an administrator stores a hash of this data

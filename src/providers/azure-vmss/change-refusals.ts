@@ -1,13 +1,13 @@
-import { sayDifferences } from '../../core/model/difference.js'
-import { NO_SETTINGS } from '../../core/model/pool.js'
-import { differences } from '../../core/pools/differences.js'
-import type { MachineChange } from '../../ports/machines.js'
-import { osDiskRefusals, type SizeNeeds, sizeRefusals } from '../azure/size-refusals.js'
-import { regionRefusals, type Size } from '../azure/sizes.js'
-import { sizeDifference } from './behind.js'
-import { isSameImage, versionOf, versionRefusals } from './image.js'
-import type { AzureVmssOptions } from './options.js'
-import { type Instance, isFlexible, type ScaleSet } from './schema.js'
+import { sayDifferences } from '../../core/model/difference.ts'
+import { NO_SETTINGS } from '../../core/model/pool.ts'
+import { differences } from '../../core/pools/differences.ts'
+import type { MachineChange } from '../../ports/machines.ts'
+import { osDiskRefusals, type SizeNeeds, sizeRefusals } from '../azure/size-refusals.ts'
+import { regionRefusals, type Size } from '../azure/sizes.ts'
+import { sizeDifference } from './behind.ts'
+import { isSameImage, versionOf, versionRefusals } from './image.ts'
+import type { AzureVmssOptions } from './options.ts'
+import { type Instance, isFlexible, type ScaleSet } from './schema.ts'
 
 /** An instance, its scale set with the current model, and the settings that noderoll would write to this model. */
 export interface PlannedChange

@@ -1,12 +1,12 @@
 import { z } from 'zod'
-import { PortError } from '../../ports/errors.js'
-import type { MachineChange } from '../../ports/machines.js'
-import type { AzureClient } from '../azure/client.js'
-import { errorCodeOf } from '../azure/errors.js'
-import { getJson } from '../azure/get-json.js'
-import { Remembered } from '../azure/remembered.js'
-import { type ImageReference, versionOf, versionRefusals } from './image.js'
-import type { ScaleSet } from './schema.js'
+import { PortError } from '../../ports/errors.ts'
+import type { MachineChange } from '../../ports/machines.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { errorCodeOf } from '../azure/errors.ts'
+import { getJson } from '../azure/get-json.ts'
+import { Remembered } from '../azure/remembered.ts'
+import { type ImageReference, versionOf, versionRefusals } from './image.ts'
+import type { ScaleSet } from './schema.ts'
 
 /** Long enough for all instances of one plan. A version that is published now must count soon. */
 const REMEMBERED_SECONDS = 5

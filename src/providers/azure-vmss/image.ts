@@ -1,5 +1,5 @@
-import type { Difference } from '../../core/model/difference.js'
-import type { StorageProfile } from './schema.js'
+import type { Difference } from '../../core/model/difference.ts'
+import type { StorageProfile } from './schema.ts'
 
 export type ImageReference = NonNullable<StorageProfile>['imageReference']
 

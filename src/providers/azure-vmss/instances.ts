@@ -1,9 +1,9 @@
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Freshness } from '../../ports/machines.js'
-import type { AzureClient } from '../azure/client.js'
-import { operationOf, powerOf } from '../azure/state.js'
-import { idOf, KnownInstances } from './known-instances.js'
-import { flexibleInstanceAnswer, type Instance, instanceAnswer, isFlexible, type ScaleSet } from './schema.js'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Freshness } from '../../ports/machines.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { operationOf, powerOf } from '../azure/state.ts'
+import { idOf, KnownInstances } from './known-instances.ts'
+import { flexibleInstanceAnswer, type Instance, instanceAnswer, isFlexible, type ScaleSet } from './schema.ts'
 
 const WITH_POWER = { expand: 'instanceView' } as const
 /** If more instances may have changed, noderoll lists all of them. */

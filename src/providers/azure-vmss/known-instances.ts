@@ -1,6 +1,6 @@
-import type { Freshness } from '../../ports/machines.js'
-import { operationOf } from '../azure/state.js'
-import type { Instance, ScaleSet } from './schema.js'
+import type { Freshness } from '../../ports/machines.ts'
+import { operationOf } from '../azure/state.ts'
+import type { Instance, ScaleSet } from './schema.ts'
 
 /** A result, and the start of its read in monotonic milliseconds. */
 interface Read<T> {

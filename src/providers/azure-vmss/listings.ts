@@ -1,10 +1,10 @@
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Freshness } from '../../ports/machines.js'
-import type { Pace } from '../azure/pace.js'
-import { SharedRead } from '../azure/shared-read.js'
-import { type Instances, instancesPathOf } from './instances.js'
-import type { ScaleSets } from './scale-sets.js'
-import { type Instance, isFlexible, type ScaleSet } from './schema.js'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Freshness } from '../../ports/machines.ts'
+import type { Pace } from '../azure/pace.ts'
+import { SharedRead } from '../azure/shared-read.ts'
+import { type Instances, instancesPathOf } from './instances.ts'
+import type { ScaleSets } from './scale-sets.ts'
+import { type Instance, isFlexible, type ScaleSet } from './schema.ts'
 
 export interface Listed {
   readonly scaleSet: ScaleSet

@@ -1,13 +1,13 @@
-import type { GroupFacts, Machine } from '../../core/model/machine.js'
-import type { MachineGroup } from '../../ports/machines.js'
-import { affinityGroupsOf } from '../azure/ids.js'
-import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
-import { failureOf, operationOf, powerOf } from '../azure/state.js'
-import { tagOf } from '../azure/tags.js'
-import { BOOTSTRAP_TAG, differencesFromModel } from './behind.js'
-import { versionOf } from './image.js'
-import type { AzureVmssOptions } from './options.js'
-import { type Instance, isFlexible, type ScaleSet } from './schema.js'
+import type { GroupFacts, Machine } from '../../core/model/machine.ts'
+import type { MachineGroup } from '../../ports/machines.ts'
+import { affinityGroupsOf } from '../azure/ids.ts'
+import { cpuAndMemoryOf, type Size } from '../azure/sizes.ts'
+import { failureOf, operationOf, powerOf } from '../azure/state.ts'
+import { tagOf } from '../azure/tags.ts'
+import { BOOTSTRAP_TAG, differencesFromModel } from './behind.ts'
+import { versionOf } from './image.ts'
+import type { AzureVmssOptions } from './options.ts'
+import { type Instance, isFlexible, type ScaleSet } from './schema.ts'
 
 /** How noderoll changes the instances if the spec contains `inPlace`. */
 const STRATEGIES = { update: 'restart', reimage: 'reimage' } as const

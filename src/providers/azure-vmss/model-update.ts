@@ -1,7 +1,7 @@
 import type { VirtualMachineScaleSetUpdate } from '@azure/arm-compute'
-import type { GroupModel } from '../../core/groups/group-model.js'
-import { withVersion } from './image.js'
-import type { ScaleSet } from './schema.js'
+import type { GroupModel } from '../../core/groups/group-model.ts'
+import { withVersion } from './image.ts'
+import type { ScaleSet } from './schema.ts'
 
 /** The settings of a scale set that noderoll can change. */
 export type ScaleSetChange = Partial<GroupModel> & { readonly capacity?: number }

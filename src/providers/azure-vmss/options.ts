@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { azureOptions } from '../azure/options.js'
+import { azureOptions } from '../azure/options.ts'
 
 export const azureVmssOptions = azureOptions.extend({
   scaleSets: z

@@ -1,14 +1,14 @@
-import type { Machines } from '../../ports/machines.js'
-import { azureEnvironment, readAzureEnvironment } from '../azure/environment.js'
-import type { Provider } from '../provider.js'
-import { azureVmssOptions } from './options.js'
+import type { Machines } from '../../ports/machines.ts'
+import { azureEnvironment, readAzureEnvironment } from '../azure/environment.ts'
+import type { Provider } from '../provider.ts'
+import { azureVmssOptions } from './options.ts'
 
 export const azureVmss: Provider<Machines, typeof azureVmssOptions> = {
   options: azureVmssOptions,
   naming: { subscriptionId: 'azureSubscriptions' },
   environment: readAzureEnvironment,
   load: async () => {
-    const { AzureVmssMachines } = await import('./machines.js')
+    const { AzureVmssMachines } = await import('./machines.ts')
     return ({ options }) => new AzureVmssMachines(azureVmssOptions.parse(options), azureEnvironment(process.env))
   },
 }

@@ -1,5 +1,5 @@
-import { managerOf, sayBelongsToAks } from '../azure/other-managers.js'
-import type { ScaleSet } from './schema.js'
+import { managerOf, sayBelongsToAks } from '../azure/other-managers.ts'
+import type { ScaleSet } from './schema.ts'
 
 /** Returns the reasons why noderoll must not replace the instances of a scale set (VMSS-07), one sentence each. */
 export function* scaleSetRefusals(scaleSet: ScaleSet, externallyManaged: boolean): Generator<string> {

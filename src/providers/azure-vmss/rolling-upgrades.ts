@@ -1,10 +1,10 @@
-import { inParallel } from '../../ports/in-parallel.js'
-import type { Freshness } from '../../ports/machines.js'
-import type { AzureClient } from '../azure/client.js'
-import { RateLimit } from '../azure/rate-limit.js'
-import { SharedRead } from '../azure/shared-read.js'
-import type { ScaleSets } from './scale-sets.js'
-import { isFlexible, rollingUpgradeAnswer, type ScaleSet } from './schema.js'
+import { inParallel } from '../../ports/in-parallel.ts'
+import type { Freshness } from '../../ports/machines.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { RateLimit } from '../azure/rate-limit.ts'
+import { SharedRead } from '../azure/shared-read.ts'
+import type { ScaleSets } from './scale-sets.ts'
+import { isFlexible, rollingUpgradeAnswer, type ScaleSet } from './schema.ts'
 
 /** Nodes that are deleted together share a read: one begins at most every 2 seconds. */
 const READS = { burst: 2, perRefill: 30 }

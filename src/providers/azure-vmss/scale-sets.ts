@@ -1,12 +1,12 @@
 import type { z } from 'zod'
-import { PortError } from '../../ports/errors.js'
-import type { Freshness } from '../../ports/machines.js'
-import type { AzureClient } from '../azure/client.js'
-import { understood } from '../azure/schema.js'
-import { SharedRead } from '../azure/shared-read.js'
-import { hasTag } from '../azure/tags.js'
-import type { AzureVmssOptions } from './options.js'
-import { anyScaleSetAnswer, isFlexible, type ScaleSet, scaleSetAnswer } from './schema.js'
+import { PortError } from '../../ports/errors.ts'
+import type { Freshness } from '../../ports/machines.ts'
+import type { AzureClient } from '../azure/client.ts'
+import { understood } from '../azure/schema.ts'
+import { SharedRead } from '../azure/shared-read.ts'
+import { hasTag } from '../azure/tags.ts'
+import type { AzureVmssOptions } from './options.ts'
+import { anyScaleSetAnswer, isFlexible, type ScaleSet, scaleSetAnswer } from './schema.ts'
 
 type AnyScaleSet = z.output<typeof anyScaleSetAnswer>
 type Selectable = Pick<AnyScaleSet, 'name' | 'tags'>

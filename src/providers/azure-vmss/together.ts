@@ -1,7 +1,7 @@
-import { sayNames } from '../../core/text/lists.js'
-import type { Together } from '../../ports/machines.js'
-import { quotaRefusals, type SizeChange } from '../azure/quotas.js'
-import type { Region } from '../azure/region.js'
+import { sayNames } from '../../core/text/lists.ts'
+import type { Together } from '../../ports/machines.ts'
+import { quotaRefusals, type SizeChange } from '../azure/quotas.ts'
+import type { Region } from '../azure/region.ts'
 
 /**
  * Refuses replacements that would exceed a quota at the end of the rollout. Only warns if a quota has no room for an

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { getCACertificates } from 'node:tls'
 import { z } from 'zod'
-import { PortError } from '../../ports/errors.js'
+import { PortError } from '../../ports/errors.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 

@@ -1,7 +1,7 @@
 import { isRestError } from '@azure/core-rest-pipeline'
-import { asForeign } from '../../core/text/commands-in-text.js'
-import { PortError, type PortErrorKind } from '../../ports/errors.js'
-import { errorAnswer, json } from './schema.js'
+import { asForeign } from '../../core/text/commands-in-text.ts'
+import { PortError, type PortErrorKind } from '../../ports/errors.ts'
+import { errorAnswer, json } from './schema.ts'
 
 /** Azure returns these codes if it has no capacity for a VM size, or does not offer the size to this subscription. */
 const CAPACITY = new Set([

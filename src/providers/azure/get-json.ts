@@ -1,5 +1,5 @@
 import { createDefaultHttpClient, createPipelineRequest, type Pipeline, RestError } from '@azure/core-rest-pipeline'
-import { errorAnswer, json } from './schema.js'
+import { errorAnswer, json } from './schema.ts'
 
 /** For a URL that the SDK cannot build. Its pipeline still adds the token and the limits. */
 export async function getJson(url: string, pipeline: Pipeline): Promise<unknown> {

@@ -1,9 +1,9 @@
 import { type AccessToken, DefaultAzureCredential, type TokenCredential } from '@azure/identity'
-import { isInNoProxy } from '../../http/proxy-variables.js'
-import { answerWithin, type Deadline } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
-import { type AzureEnvironment, azureEnvironment } from './environment.js'
-import { trustOnly } from './trust.js'
+import { isInNoProxy } from '../../http/proxy-variables.ts'
+import { answerWithin, type Deadline } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
+import { type AzureEnvironment, azureEnvironment } from './environment.ts'
+import { trustOnly } from './trust.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 

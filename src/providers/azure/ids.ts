@@ -1,7 +1,7 @@
 import type { z } from 'zod'
-import type { AffinityGroup } from '../../core/model/machine.js'
-import type { AzureOptions } from './options.js'
-import type { reference } from './schema.js'
+import type { AffinityGroup } from '../../core/model/machine.ts'
+import type { AzureOptions } from './options.ts'
+import type { reference } from './schema.ts'
 
 type Reference = z.output<typeof reference>
 

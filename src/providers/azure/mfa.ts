@@ -1,5 +1,5 @@
 import type { PipelineRequest, PipelineResponse } from '@azure/core-rest-pipeline'
-import { PortError } from '../../ports/errors.js'
+import { PortError } from '../../ports/errors.ts'
 
 /** Azure's mandatory MFA asks for these claims. */
 const USUAL_CLAIMS = btoa(JSON.stringify({ access_token: { acrs: { essential: true, values: ['p1'] } } }))

@@ -1,4 +1,4 @@
-import type { OperationState } from '../../ports/machines.js'
+import type { OperationState } from '../../ports/machines.ts'
 
 /** Half of the 15 reads of an operation that Azure allows each minute. */
 const POLLS_PER_REFILL = 7.5

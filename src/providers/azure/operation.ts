@@ -1,8 +1,8 @@
 import type { PipelineResponse } from '@azure/core-rest-pipeline'
-import { PortError } from '../../ports/errors.js'
-import type { OperationState } from '../../ports/machines.js'
-import { kindOfOutcome, messageIn } from './errors.js'
-import { json, operationAnswer } from './schema.js'
+import { PortError } from '../../ports/errors.ts'
+import type { OperationState } from '../../ports/machines.ts'
+import { kindOfOutcome, messageIn } from './errors.ts'
+import { json, operationAnswer } from './schema.ts'
 
 export function operationStateOf({ status: httpStatus, bodyAsText }: PipelineResponse): OperationState {
   const parsed = operationAnswer.safeParse(json(bodyAsText ?? ''))

@@ -1,4 +1,4 @@
-import { partsOf } from './ids.js'
+import { partsOf } from './ids.ts'
 
 /** By default, AKS names the resource group of its nodes `MC_<group>_<cluster>_<region>`. */
 const AKS_GROUP = /^mc_.+_.+_.+$/

@@ -1,7 +1,7 @@
-import { LONGEST_RETRY_AFTER_SECONDS } from '../../core/time/pauses.js'
-import { PortError } from '../../ports/errors.js'
-import { RateLimit } from './rate-limit.js'
-import { ResourceReads } from './resource-reads.js'
+import { LONGEST_RETRY_AFTER_SECONDS } from '../../core/time/pauses.ts'
+import { PortError } from '../../ports/errors.ts'
+import { RateLimit } from './rate-limit.ts'
+import { ResourceReads } from './resource-reads.ts'
 
 /** The rate limits for requests to one Azure subscription. */
 export interface Pace {

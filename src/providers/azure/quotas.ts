@@ -1,6 +1,6 @@
-import type { MachineChange } from '../../ports/machines.js'
-import type { Region } from './region.js'
-import type { Size } from './sizes.js'
+import type { MachineChange } from '../../ports/machines.ts'
+import type { Region } from './region.ts'
+import type { Size } from './sizes.ts'
 
 /** A planned change to a VM, with the data that determines how much quota it needs. */
 export interface SizeChange {

@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../../core/model/node.js'
-import { PortError } from '../../ports/errors.js'
-import type { Recognize } from '../provider.js'
-import { partsOf } from './ids.js'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Recognize } from '../provider.ts'
+import { partsOf } from './ids.ts'
 
 /** Recognizes VMs and scale sets by the providerID that Azure's cloud controller writes. */
 export const recognizeAzure: Recognize = async (workers) => {

@@ -1,8 +1,8 @@
-import { PortError } from '../../ports/errors.js'
-import type { AzureClient } from './client.js'
-import { Remembered } from './remembered.js'
-import { skuAnswer, usageAnswer } from './schema.js'
-import { type Size, sizeOf } from './sizes.js'
+import { PortError } from '../../ports/errors.ts'
+import type { AzureClient } from './client.ts'
+import { Remembered } from './remembered.ts'
+import { skuAnswer, usageAnswer } from './schema.ts'
+import { type Size, sizeOf } from './sizes.ts'
 
 /** How long noderoll caches the list of VM sizes. It is several megabytes, and changes only with new hardware. */
 const SIZES_SECONDS = 600

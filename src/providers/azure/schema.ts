@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { PortError } from '../../ports/errors.js'
+import { PortError } from '../../ports/errors.ts'
 
 export const text = z.string().nullish()
 export const texts = z.array(z.string()).nullish()

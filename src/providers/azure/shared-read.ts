@@ -1,5 +1,5 @@
-import { answerWithin, unlessAborted } from '../../ports/deadline.js'
-import type { RateLimit } from './rate-limit.js'
+import { answerWithin, unlessAborted } from '../../ports/deadline.ts'
+import type { RateLimit } from './rate-limit.ts'
 
 /** Each request has its own, shorter limit. A read of thousands of VMs needs minutes at the default rate. */
 const LONGEST_MS = 300_000

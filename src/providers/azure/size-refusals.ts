@@ -1,4 +1,4 @@
-import type { Size } from './sizes.js'
+import type { Size } from './sizes.ts'
 
 /** What a VM needs from its size. A field is null or undefined if it is unknown, or if every value fits. */
 export interface SizeNeeds {

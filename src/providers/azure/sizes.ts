@@ -1,6 +1,6 @@
 import type { z } from 'zod'
-import type { Size as MachineSize } from '../../core/model/machine.js'
-import type { skuAnswer } from './schema.js'
+import type { Size as MachineSize } from '../../core/model/machine.ts'
+import type { skuAnswer } from './schema.ts'
 
 /** One VM size in one region. */
 export type Size = ReturnType<typeof sizeOf>

@@ -1,7 +1,7 @@
 import type { z } from 'zod'
-import type { Machine, PowerState } from '../../core/model/machine.js'
-import { kindOfOutcome } from './errors.js'
-import type { instanceView } from './schema.js'
+import type { Machine, PowerState } from '../../core/model/machine.ts'
+import { kindOfOutcome } from './errors.ts'
+import type { instanceView } from './schema.ts'
 
 /** `stoppedAllocated`: the VM is stopped but not deallocated. Azure then refuses some changes to its settings. */
 export type AzurePower = PowerState | 'stoppedAllocated'

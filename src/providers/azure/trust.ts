@@ -1,5 +1,5 @@
 import type { PipelinePolicy, TlsSettings } from '@azure/core-rest-pipeline'
-import { secureContextOf } from '../../http/secure-context.js'
+import { secureContextOf } from '../../http/secure-context.ts'
 
 interface Trust {
   readonly tlsOptions?: TlsSettings

@@ -1,5 +1,5 @@
-import type { CloudStackClient, Parameters } from './client.js'
-import { toGroup } from './machine.js'
+import type { CloudStackClient, Parameters } from './client.ts'
+import { toGroup } from './machine.ts'
 import {
   type CksCluster,
   diskOfferingAnswer,
@@ -7,8 +7,8 @@ import {
   groupAnswer,
   type Offering,
   offeringAnswer,
-} from './schema.js'
-import { readVersion, type ServerVersion } from './version.js'
+} from './schema.ts'
+import { readVersion, type ServerVersion } from './version.ts'
 
 const LASTS_MS = 60_000
 

@@ -1,12 +1,12 @@
 import { createHmac } from 'node:crypto'
 import { Agent, type Dispatcher, fetch } from 'undici'
 import { z } from 'zod'
-import { connector } from '../../http/connector.js'
-import { proxyFromVariables } from '../../http/proxy-variables.js'
-import { answerWithin } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
-import type { CloudStackEnvironment } from './environment.js'
-import { errorIn, errorOf } from './errors.js'
+import { connector } from '../../http/connector.ts'
+import { proxyFromVariables } from '../../http/proxy-variables.ts'
+import { answerWithin } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { CloudStackEnvironment } from './environment.ts'
+import { errorIn, errorOf } from './errors.ts'
 
 export type Parameters = Readonly<Record<string, string>>
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import type { Problem } from '../../core/model/problem.js'
-import { PortError } from '../../ports/errors.js'
+import type { Problem } from '../../core/model/problem.ts'
+import { PortError } from '../../ports/errors.ts'
 
 /** CloudStack settings of the worker. The API keys are never part of a spec or a workflow history. */
 export interface CloudStackEnvironment {

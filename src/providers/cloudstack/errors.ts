@@ -1,8 +1,8 @@
 import type { z } from 'zod'
-import { asForeign } from '../../core/text/commands-in-text.js'
-import { PortError, type PortErrorKind } from '../../ports/errors.js'
-import type { OperationState } from '../../ports/machines.js'
-import { errorAnswer, type jobAnswer } from './schema.js'
+import { asForeign } from '../../core/text/commands-in-text.ts'
+import { PortError, type PortErrorKind } from '../../ports/errors.ts'
+import type { OperationState } from '../../ports/machines.ts'
+import { errorAnswer, type jobAnswer } from './schema.ts'
 
 export interface CloudStackError {
   /** CloudStack's `errorcode`, which is also the HTTP status. */

@@ -1,5 +1,5 @@
-import type { AffinityGroup, Machine, MachineType, PowerState } from '../../core/model/machine.js'
-import type { CksCluster, Group, Vm } from './schema.js'
+import type { AffinityGroup, Machine, MachineType, PowerState } from '../../core/model/machine.ts'
+import type { CksCluster, Group, Vm } from './schema.ts'
 
 const POWERS: Readonly<Record<string, PowerState>> = {
   running: 'running',

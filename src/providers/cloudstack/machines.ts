@@ -1,7 +1,7 @@
-import type { Machine, Size } from '../../core/model/machine.js'
-import type { Cluster } from '../../ports/cluster.js'
-import type { Deadline } from '../../ports/deadline.js'
-import { PortError, portErrorKind } from '../../ports/errors.js'
+import type { Machine, Size } from '../../core/model/machine.ts'
+import type { Cluster } from '../../ports/cluster.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import { PortError, portErrorKind } from '../../ports/errors.ts'
 import type {
   Listing,
   MachineChange,
@@ -11,14 +11,14 @@ import type {
   Power,
   Resize,
   Together,
-} from '../../ports/machines.js'
-import { type Catalog, catalogOf } from './catalog.js'
-import { CloudStackClient, type Parameters } from './client.js'
-import type { CloudStackEnvironment } from './environment.js'
-import { stateOfJob } from './errors.js'
-import { etcdVmsOf, toGroup, toMachine } from './machine.js'
-import { findOffering, offeringNameOf } from './offerings.js'
-import { clusterRefusals, refusalsOf, togetherOf } from './refusals.js'
+} from '../../ports/machines.ts'
+import { type Catalog, catalogOf } from './catalog.ts'
+import { CloudStackClient, type Parameters } from './client.ts'
+import type { CloudStackEnvironment } from './environment.ts'
+import { stateOfJob } from './errors.ts'
+import { etcdVmsOf, toGroup, toMachine } from './machine.ts'
+import { findOffering, offeringNameOf } from './offerings.ts'
+import { clusterRefusals, refusalsOf, togetherOf } from './refusals.ts'
 import {
   type CksCluster,
   type CloudStackOptions,
@@ -29,9 +29,9 @@ import {
   type Volume,
   vmAnswer,
   volumeAnswer,
-} from './schema.js'
-import { versionRefusals, versionWarnings } from './version.js'
-import { oneWayWarnings } from './warnings.js'
+} from './schema.ts'
+import { versionRefusals, versionWarnings } from './version.ts'
+import { oneWayWarnings } from './warnings.ts'
 
 /** Maximum number of ids in one request, because servers limit the length of a URL. */
 const MOST_IDS = 100

@@ -1,5 +1,5 @@
-import type { Machine } from '../../core/model/machine.js'
-import type { CloudStackOptions, Offering, Vm } from './schema.js'
+import type { Machine } from '../../core/model/machine.ts'
+import type { CloudStackOptions, Offering, Vm } from './schema.ts'
 
 export type OfferingRules = Pick<CloudStackOptions, 'allowOneWayChange' | 'matchStorageTags'>
 

@@ -1,15 +1,15 @@
-import type { Machines } from '../../ports/machines.js'
-import type { Provider } from '../provider.js'
-import { cloudStackEnvironment, readCloudStackEnvironment } from './environment.js'
-import { cloudStackOptions } from './schema.js'
+import type { Machines } from '../../ports/machines.ts'
+import type { Provider } from '../provider.ts'
+import { cloudStackEnvironment, readCloudStackEnvironment } from './environment.ts'
+import { cloudStackOptions } from './schema.ts'
 
 export const cloudStack: Provider<Machines, typeof cloudStackOptions> = {
   options: cloudStackOptions,
   naming: {},
   environment: readCloudStackEnvironment,
-  recognize: async (workers, signal) => (await import('./recognize.js')).recognizeCloudStack(workers, signal),
+  recognize: async (workers, signal) => (await import('./recognize.ts')).recognizeCloudStack(workers, signal),
   load: async () => {
-    const { CloudStackMachines } = await import('./machines.js')
+    const { CloudStackMachines } = await import('./machines.ts')
     return ({ options }, cluster) =>
       new CloudStackMachines(cloudStackOptions.parse(options), cloudStackEnvironment(process.env), cluster)
   },

@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { NodeRecord } from '../../core/model/node.js'
-import { PortError } from '../../ports/errors.js'
-import type { Recognize } from '../provider.js'
-import { CloudStackClient } from './client.js'
-import { cloudStackEnvironment } from './environment.js'
-import { type CksCluster, clusterAnswer } from './schema.js'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Recognize } from '../provider.ts'
+import { CloudStackClient } from './client.ts'
+import { cloudStackEnvironment } from './environment.ts'
+import { type CksCluster, clusterAnswer } from './schema.ts'
 
 /** CloudStack lists the clusters of projects separately. The id -1 means all projects. */
 const SCOPES = [{}, { projectid: '-1' }]

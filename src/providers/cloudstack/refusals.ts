@@ -1,10 +1,10 @@
-import { hasOffering, type Machine } from '../../core/model/machine.js'
-import type { MachineChange, MachineWants, Together } from '../../ports/machines.js'
-import type { Catalog } from './catalog.js'
-import { toGroup, typeOf } from './machine.js'
-import { findOffering, type OfferingRules, whyIncompatible, whyNoWayBack } from './offerings.js'
-import type { CksCluster, Offering } from './schema.js'
-import { cksWarnings } from './warnings.js'
+import { hasOffering, type Machine } from '../../core/model/machine.ts'
+import type { MachineChange, MachineWants, Together } from '../../ports/machines.ts'
+import type { Catalog } from './catalog.ts'
+import { toGroup, typeOf } from './machine.ts'
+import { findOffering, type OfferingRules, whyIncompatible, whyNoWayBack } from './offerings.ts'
+import type { CksCluster, Offering } from './schema.ts'
+import { cksWarnings } from './warnings.ts'
 
 /** Returns why noderoll must not stop any VM of this cluster. */
 export function clusterRefusals({ name, clustertype, autoscalingenabled }: CksCluster): string[] {

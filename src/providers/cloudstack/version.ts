@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { isInGroups } from '../../core/pools/affinity-groups.js'
-import { portErrorKind } from '../../ports/errors.js'
-import type { MachineChange } from '../../ports/machines.js'
-import type { CloudStackClient } from './client.js'
-import type { CksCluster } from './schema.js'
+import { isInGroups } from '../../core/pools/affinity-groups.ts'
+import { portErrorKind } from '../../ports/errors.ts'
+import type { MachineChange } from '../../ports/machines.ts'
+import type { CloudStackClient } from './client.ts'
+import type { CksCluster } from './schema.ts'
 
 /** A major and a minor version. The release after 4.23 has the number 24.0. */
 type Release = readonly [major: number, minor: number]

@@ -1,8 +1,8 @@
-import { hasOffering } from '../../core/model/machine.js'
-import { isInGroups } from '../../core/pools/affinity-groups.js'
-import type { MachineChange } from '../../ports/machines.js'
-import { findOffering, type OfferingRules, whyNoWayBack } from './offerings.js'
-import type { CksCluster, Offering } from './schema.js'
+import { hasOffering } from '../../core/model/machine.ts'
+import { isInGroups } from '../../core/pools/affinity-groups.ts'
+import type { MachineChange } from '../../ports/machines.ts'
+import { findOffering, type OfferingRules, whyNoWayBack } from './offerings.ts'
+import type { CksCluster, Offering } from './schema.ts'
 
 const FILE_SYSTEM =
   'the default CKS template does not grow the file system after its first boot; after the rollout, grow it on each node (docs/cloudstack.md)'

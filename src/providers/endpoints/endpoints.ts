@@ -1,13 +1,13 @@
-import { type Endpoint, type EndpointUse, endpointProblems, type NamedEndpoints } from '../../core/access/endpoints.js'
-import type { Problem } from '../../core/model/problem.js'
-import type { Deadline } from '../../ports/deadline.js'
-import type { Endpoints } from '../../ports/endpoints.js'
-import { PortError } from '../../ports/errors.js'
-import { queryPost, samplesIn } from './prometheus.js'
-import { mustSucceed, send } from './request.js'
-import { type Resolved, resolve, type Variables } from './resolve.js'
-import { slackPost } from './slack.js'
-import { signedPost, webhookAnswer } from './webhook.js'
+import { type Endpoint, type EndpointUse, endpointProblems, type NamedEndpoints } from '../../core/access/endpoints.ts'
+import type { Problem } from '../../core/model/problem.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import type { Endpoints } from '../../ports/endpoints.ts'
+import { PortError } from '../../ports/errors.ts'
+import { queryPost, samplesIn } from './prometheus.ts'
+import { mustSucceed, send } from './request.ts'
+import { type Resolved, resolve, type Variables } from './resolve.ts'
+import { slackPost } from './slack.ts'
+import { signedPost, webhookAnswer } from './webhook.ts'
 
 /** Returns a token of the worker's Azure identity. */
 type AzureToken = (scope: string, signal: Deadline) => Promise<string>

@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import { asForeign } from '../../core/text/commands-in-text.js'
-import { printableLine } from '../../core/text/printable.js'
-import type { Sample } from '../../ports/endpoints.js'
-import { PortError } from '../../ports/errors.js'
-import { mustSucceed, type Post, type Reply } from './request.js'
-import type { Resolved } from './resolve.js'
+import { asForeign } from '../../core/text/commands-in-text.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import type { Sample } from '../../ports/endpoints.ts'
+import { PortError } from '../../ports/errors.ts'
+import { mustSucceed, type Post, type Reply } from './request.ts'
+import type { Resolved } from './resolve.ts'
 
 const LONGEST_ERROR = 300
 

@@ -1,9 +1,9 @@
 import { Agent, request } from 'undici'
-import { connector, ProxyError } from '../../http/connector.js'
-import { proxyFromVariables } from '../../http/proxy-variables.js'
-import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
-import type { Resolved, Variables } from './resolve.js'
+import { connector, ProxyError } from '../../http/connector.ts'
+import { proxyFromVariables } from '../../http/proxy-variables.ts'
+import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Resolved, Variables } from './resolve.ts'
 
 const DEADLINE_MS = 15_000
 const MOST_MIB = 4

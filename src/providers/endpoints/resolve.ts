@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { Webhook } from 'standardwebhooks'
-import type { Endpoint, SecretSource } from '../../core/access/endpoints.js'
-import { PortError } from '../../ports/errors.js'
+import type { Endpoint, SecretSource } from '../../core/access/endpoints.ts'
+import { PortError } from '../../ports/errors.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 

@@ -1,6 +1,6 @@
-import { printableLine } from '../../core/text/printable.js'
-import type { ChatMessage } from '../../ports/endpoints.js'
-import type { Post } from './request.js'
+import { printableLine } from '../../core/text/printable.ts'
+import type { ChatMessage } from '../../ports/endpoints.ts'
+import type { Post } from './request.ts'
 
 /** Slack refuses the whole message if the text of a block is longer. */
 const LONGEST = { header: 150, section: 3_000 } as const

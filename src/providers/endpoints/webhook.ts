@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { asForeign } from '../../core/text/commands-in-text.js'
-import { printableLine } from '../../core/text/printable.js'
-import type { WebhookAnswer, WebhookMessage } from '../../ports/endpoints.js'
-import { mustSucceed, type Post, type Reply } from './request.js'
-import type { Resolved } from './resolve.js'
+import { asForeign } from '../../core/text/commands-in-text.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import type { WebhookAnswer, WebhookMessage } from '../../ports/endpoints.ts'
+import { mustSucceed, type Post, type Reply } from './request.ts'
+import type { Resolved } from './resolve.ts'
 
 const ACCEPTED = 202
 const LONGEST_REASON = 300

@@ -1,8 +1,8 @@
-import { isLoopback, isPlainAddress } from '../../core/access/address.js'
-import { options } from '../../core/text/command-options.js'
-import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
-import type { Deadline } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
+import { isLoopback, isPlainAddress } from '../../core/access/address.ts'
+import { options } from '../../core/text/command-options.ts'
+import type { Cluster, ControlPlanePod } from '../../ports/cluster.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
 
 export interface Address {
   /** The name of a node, or of a machine that has no node. */

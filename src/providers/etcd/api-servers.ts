@@ -1,8 +1,8 @@
-import type { Health } from '../../core/model/etcd.js'
-import type { Cluster, Readyz } from '../../ports/cluster.js'
-import type { Deadline } from '../../ports/deadline.js'
-import type { Addresses } from './addresses.js'
-import { HttpClient } from './ask.js'
+import type { Health } from '../../core/model/etcd.ts'
+import type { Cluster, Readyz } from '../../ports/cluster.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import type { Addresses } from './addresses.ts'
+import { HttpClient } from './ask.ts'
 
 /** The API server of each control-plane node. */
 export interface ApiServers {

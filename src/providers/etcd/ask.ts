@@ -1,11 +1,11 @@
 import { readFile, stat } from 'node:fs/promises'
 import { Agent, request } from 'undici'
-import { connector, type Tls } from '../../http/connector.js'
-import type { Cluster } from '../../ports/cluster.js'
-import { answerWithin } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
-import type { Addresses } from './addresses.js'
-import type { Response, Transport } from './transport.js'
+import { connector, type Tls } from '../../http/connector.ts'
+import type { Cluster } from '../../ports/cluster.ts'
+import { answerWithin } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Addresses } from './addresses.ts'
+import type { Response, Transport } from './transport.ts'
 
 /** Time limit of one request. It is short, so that one member that hangs does not delay the check of all members. */
 const DEADLINE_MS = 2_000

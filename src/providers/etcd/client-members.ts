@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/safety/etcd-view.js'
-import { hostOf } from '../../http/proxy-variables.js'
-import type { Deadline } from '../../ports/deadline.js'
-import type { ControlPlane } from '../../ports/etcd.js'
-import { alarmsAnswer, healthAnswer, memberListAnswer, statusAnswer } from './schema.js'
-import { jsonIn, type Request, type Response, type Server, type Transport } from './transport.js'
+import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/safety/etcd-view.ts'
+import { hostOf } from '../../http/proxy-variables.ts'
+import type { Deadline } from '../../ports/deadline.ts'
+import type { ControlPlane } from '../../ports/etcd.ts'
+import { alarmsAnswer, healthAnswer, memberListAnswer, statusAnswer } from './schema.ts'
+import { jsonIn, type Request, type Response, type Server, type Transport } from './transport.ts'
 
 /** Time limit for the transfer of the etcd leadership. An election takes about a second. */
 const HAND_OVER_MS = 10_000

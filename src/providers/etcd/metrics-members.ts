@@ -1,8 +1,8 @@
-import { etcdMembers, type SeenMember, viewOf } from '../../core/safety/etcd-view.js'
-import type { ControlPlane } from '../../ports/etcd.js'
-import type { Address, Addresses } from './addresses.js'
-import type { HttpClient } from './ask.js'
-import { healthIn } from './client-members.js'
+import { etcdMembers, type SeenMember, viewOf } from '../../core/safety/etcd-view.ts'
+import type { ControlPlane } from '../../ports/etcd.ts'
+import type { Address, Addresses } from './addresses.ts'
+import type { HttpClient } from './ask.ts'
+import { healthIn } from './client-members.ts'
 
 /**
  * Reads the etcd members from their metrics URLs. A member without an address in `addresses` is missing in the result,

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { isPlainAddress } from '../../core/access/address.js'
+import { isPlainAddress } from '../../core/access/address.ts'
 
 /** A list of `name=https://address:port`. Each name is the name of a node, or of a machine that has no node. */
 const addresses = z

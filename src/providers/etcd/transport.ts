@@ -1,7 +1,7 @@
 import type { z } from 'zod'
-import type { Deadline } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
-import type { Address } from './addresses.js'
+import type { Deadline } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Address } from './addresses.ts'
 
 /** A POST request if it has a body. */
 export interface Request {

@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { Health } from '../../core/model/etcd.js'
-import { type ControlPlanePod, RECENT_SECONDS, type Readyz } from '../../ports/cluster.js'
-import { PortError } from '../../ports/errors.js'
-import type { KubernetesApi } from './client/api.js'
-import { list, METADATA, objectIn, understood } from './client/objects.js'
-import type { NodeCache } from './nodes/node-cache.js'
+import type { Health } from '../../core/model/etcd.ts'
+import { type ControlPlanePod, RECENT_SECONDS, type Readyz } from '../../ports/cluster.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { KubernetesApi } from './client/api.ts'
+import { list, METADATA, objectIn, understood } from './client/objects.ts'
+import type { NodeCache } from './nodes/node-cache.ts'
 
 const READYZ = '/readyz/etcd'
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { ExternalService } from '../../core/drain/routes.js'
-import type { KubernetesApi } from './client/api.js'
-import { list, METADATA, understood } from './client/objects.js'
+import type { ExternalService } from '../../core/drain/routes.ts'
+import type { KubernetesApi } from './client/api.ts'
+import { list, METADATA, understood } from './client/objects.ts'
 
 const SERVICE = z.object({
   metadata: METADATA,

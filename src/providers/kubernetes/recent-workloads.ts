@@ -1,9 +1,9 @@
 // In a large cluster, each choice of a node looks at hundreds of workloads, and a plan at all of them. Reading them
 // each time would make the requests of a job grow with the square of its size.
 
-import type { WorkloadId } from '../../core/model/workload-state.js'
-import type { Workloads } from '../../ports/workloads.js'
-import type { PodCache } from './pods/pod-cache.js'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
+import type { Workloads } from '../../ports/workloads.ts'
+import type { PodCache } from './pods/pod-cache.ts'
 
 const RECENT_MS = 15_000
 /** A workload that lacks pods can change without a change of any pod, for example by fewer `replicas`. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { oneLine } from './client/errors.js'
+import { oneLine } from './client/errors.ts'
 
 const TEXT = z.string().nullish()
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { ServiceNames } from '../../core/safety/service-names.js'
-import type { KubernetesApi } from './client/api.js'
-import { list, METADATA, understood } from './client/objects.js'
+import type { ServiceNames } from '../../core/safety/service-names.ts'
+import type { KubernetesApi } from './client/api.ts'
+import { list, METADATA, understood } from './client/objects.ts'
 
 const TEXT = z.string().nullish()
 const TEXTS = z.array(z.string()).nullish()

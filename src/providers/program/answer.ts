@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { printableLine } from '../../core/text/printable.js'
-import { CONTRACT_VERSION, ERROR_KINDS, type ProgramAnswer, type Verb } from '../../ports/program.js'
-import { type Ended, ProgramFault } from './run.js'
+import { printableLine } from '../../core/text/printable.ts'
+import { CONTRACT_VERSION, ERROR_KINDS, type ProgramAnswer, type Verb } from '../../ports/program.ts'
+import { type Ended, ProgramFault } from './run.ts'
 
 const name = z.string().min(1).max(300)
 const sentence = z.string().transform((text) => printableLine(text.trim().slice(0, 600)))

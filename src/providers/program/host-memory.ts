@@ -1,4 +1,4 @@
-import type { Assessment } from '../../ports/program.js'
+import type { Assessment } from '../../ports/program.ts'
 
 export interface Growth {
   readonly host: Assessment['host']

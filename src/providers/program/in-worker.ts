@@ -1,21 +1,21 @@
-import type { BuiltInName, Variables } from '../../core/program/built-in-drivers.js'
-import type { LIBVIRT } from '../../core/program/libvirt-uri.js'
-import { loginTargets } from '../../core/program/login-targets.js'
-import { DriverError } from '../../drivers/driver-error.js'
-import type { DriverRequest, HttpDriver, OpenDriver } from '../../drivers/http-driver.js'
-import { answerWithin, unlessAborted } from '../../ports/deadline.js'
-import { CONTRACT_VERSION, type ProgramAnswer, type Verb } from '../../ports/program.js'
-import { checkAnswer } from './answer.js'
-import { ProgramFault } from './run.js'
+import type { BuiltInName, Variables } from '../../core/program/built-in-drivers.ts'
+import type { LIBVIRT } from '../../core/program/libvirt-uri.ts'
+import { loginTargets } from '../../core/program/login-targets.ts'
+import { DriverError } from '../../drivers/driver-error.ts'
+import type { DriverRequest, HttpDriver, OpenDriver } from '../../drivers/http-driver.ts'
+import { answerWithin, unlessAborted } from '../../ports/deadline.ts'
+import { CONTRACT_VERSION, type ProgramAnswer, type Verb } from '../../ports/program.ts'
+import { checkAnswer } from './answer.ts'
+import { ProgramFault } from './run.ts'
 
 const CLOSE_LIMIT_MS = 2_000
 
 type HttpDriverName = Exclude<BuiltInName, typeof LIBVIRT>
 
 const MODULES: Readonly<Record<HttpDriverName, () => Promise<{ readonly openDriver: OpenDriver }>>> = {
-  proxmox: () => import('../../drivers/proxmox/driver.js'),
-  vsphere: () => import('../../drivers/vsphere/driver.js'),
-  hetzner: () => import('../../drivers/hetzner/driver.js'),
+  proxmox: () => import('../../drivers/proxmox/driver.ts'),
+  vsphere: () => import('../../drivers/vsphere/driver.ts'),
+  hetzner: () => import('../../drivers/hetzner/driver.ts'),
 }
 
 export function runsInWorker(program: string): program is HttpDriverName {

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
-import { LOGINS_AT_ONCE, parseLibvirtUri } from '../../core/program/libvirt-uri.js'
-import { unlessAborted } from '../../ports/deadline.js'
+import { LOGINS_AT_ONCE, parseLibvirtUri } from '../../core/program/libvirt-uri.ts'
+import { unlessAborted } from '../../ports/deadline.ts'
 
 /** Each call logs in to all hypervisors. Behind a jump host, calls take turns, so that it drops no login. */
 export class LoginTurns {

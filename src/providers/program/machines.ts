@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Machine, type Size, sayPower } from '../../core/model/machine.js'
-import { sizeInName } from '../../core/program/size-name.js'
-import { type Deadline, unlessAborted } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
+import { type Machine, type Size, sayPower } from '../../core/model/machine.ts'
+import { sizeInName } from '../../core/program/size-name.ts'
+import { type Deadline, unlessAborted } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
 import type {
   Listing,
   MachineChange,
@@ -13,13 +13,13 @@ import type {
   Power,
   Resize,
   Together,
-} from '../../ports/machines.js'
-import type { Assessment, DescribedMachine, ErrorKind, ProgramAnswer, Verb } from '../../ports/program.js'
-import { type About, Driver } from './driver.js'
-import { type Growth, hostMemoryWarnings } from './host-memory.js'
-import { LoginTurns } from './login-turns.js'
-import { changeOf, idAtProgram, toMachine, whyNoSize } from './machine.js'
-import type { ProgramOptions } from './options.js'
+} from '../../ports/machines.ts'
+import type { Assessment, DescribedMachine, ErrorKind, ProgramAnswer, Verb } from '../../ports/program.ts'
+import { type About, Driver } from './driver.ts'
+import { type Growth, hostMemoryWarnings } from './host-memory.ts'
+import { LoginTurns } from './login-turns.ts'
+import { changeOf, idAtProgram, toMachine, whyNoSize } from './machine.ts'
+import type { ProgramOptions } from './options.ts'
 
 /** Each read starts a process, and often logs in somewhere. */
 const POLL_PAUSE_MS = 1_000

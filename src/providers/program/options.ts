@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { BUILT_IN_DRIVERS, BUILT_IN_NAMES, isBuiltIn, PROXMOX } from '../../core/program/built-in-drivers.js'
-import { LIBVIRT, LOCAL_LIBVIRT } from '../../core/program/libvirt-uri.js'
+import { BUILT_IN_DRIVERS, BUILT_IN_NAMES, isBuiltIn, PROXMOX } from '../../core/program/built-in-drivers.ts'
+import { LIBVIRT, LOCAL_LIBVIRT } from '../../core/program/libvirt-uri.ts'
 
 export const programOptions = z
   .strictObject({

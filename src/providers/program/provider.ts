@@ -1,12 +1,12 @@
-import type { Machines } from '../../ports/machines.js'
-import type { Provider } from '../provider.js'
-import { programOptions } from './options.js'
+import type { Machines } from '../../ports/machines.ts'
+import type { Provider } from '../provider.ts'
+import { programOptions } from './options.ts'
 
 export const program: Provider<Machines, typeof programOptions> = {
   options: programOptions,
   naming: { program: 'programs', targets: 'programTargets' },
   load: async () => {
-    const { ProgramMachines } = await import('./machines.js')
+    const { ProgramMachines } = await import('./machines.ts')
     return ({ options }) => new ProgramMachines(programOptions.parse(options), process.env)
   },
 }

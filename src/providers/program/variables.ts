@@ -1,4 +1,4 @@
-import { BUILT_IN_DRIVERS, isBuiltIn, type Variables } from '../../core/program/built-in-drivers.js'
+import { BUILT_IN_DRIVERS, isBuiltIn, type Variables } from '../../core/program/built-in-drivers.ts'
 
 const FOR_ALL_DRIVERS = [
   /^(PATH|HOME|USER|TMPDIR|XDG_RUNTIME_DIR)$/i,

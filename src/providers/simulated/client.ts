@@ -1,8 +1,8 @@
 import { fetch } from 'undici'
 import type { z } from 'zod'
-import { answerWithin } from '../../ports/deadline.js'
-import { PortError, type PortErrorKind } from '../../ports/errors.js'
-import { problemAnswer } from './schema.js'
+import { answerWithin } from '../../ports/deadline.ts'
+import { PortError, type PortErrorKind } from '../../ports/errors.ts'
+import { problemAnswer } from './schema.ts'
 
 interface CallOptions {
   readonly method?: 'GET' | 'POST' | 'PUT'

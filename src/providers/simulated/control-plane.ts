@@ -1,9 +1,9 @@
-import type { EtcdMember, EtcdView, Health } from '../../core/model/etcd.js'
-import { etcdMembers, successionOf, viewOf } from '../../core/safety/etcd-view.js'
-import { PortError } from '../../ports/errors.js'
-import type { ControlPlane, HandedOver } from '../../ports/etcd.js'
-import { SimulatedClient } from './client.js'
-import { etcdHealthAnswer, etcdMembersAnswer, etcdStatusAnswer, hostsAnswer, type SimulatedOptions } from './schema.js'
+import type { EtcdMember, EtcdView, Health } from '../../core/model/etcd.ts'
+import { etcdMembers, successionOf, viewOf } from '../../core/safety/etcd-view.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { ControlPlane, HandedOver } from '../../ports/etcd.ts'
+import { SimulatedClient } from './client.ts'
+import { etcdHealthAnswer, etcdMembersAnswer, etcdStatusAnswer, hostsAnswer, type SimulatedOptions } from './schema.ts'
 
 /** Time limit for each etcd member. It is short, so that one hanging member does not delay the whole check. */
 const MEMBER_DEADLINE_MS = 2_000

@@ -1,8 +1,8 @@
 import type { z } from 'zod'
-import type { Machine, Size } from '../../core/model/machine.js'
-import { asForeign } from '../../core/text/commands-in-text.js'
-import { unlessAborted } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
+import type { Machine, Size } from '../../core/model/machine.ts'
+import { asForeign } from '../../core/text/commands-in-text.ts'
+import { unlessAborted } from '../../ports/deadline.ts'
+import { PortError } from '../../ports/errors.ts'
 import type {
   Listing,
   MachineChange,
@@ -11,8 +11,8 @@ import type {
   OperationState,
   Power,
   Resize,
-} from '../../ports/machines.js'
-import { SimulatedClient } from './client.js'
+} from '../../ports/machines.ts'
+import { SimulatedClient } from './client.ts'
 import {
   affinityGroupsAnswer,
   machineAnswer,
@@ -21,7 +21,7 @@ import {
   operationAnswer,
   type SimulatedOptions,
   startedAnswer,
-} from './schema.js'
+} from './schema.ts'
 
 /** The offerings and affinity groups that exist in the simulated cloud. */
 type Choices = z.output<typeof offeringsAnswer> & z.output<typeof affinityGroupsAnswer>

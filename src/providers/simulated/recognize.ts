@@ -1,4 +1,4 @@
-import type { Recognize } from '../provider.js'
+import type { Recognize } from '../provider.ts'
 
 /** The demo puts these labels on its Nodes. A simulated cloud always listens on the user's own computer. */
 export const SIMULATED_LABELS = { port: 'simulated.noderoll.io/port', cluster: 'simulated.noderoll.io/cluster' }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { isPlainAddress } from '../../core/access/address.js'
+import { isPlainAddress } from '../../core/access/address.ts'
 
 const affinityGroup = z.object({ name: z.string(), explicitDedication: z.boolean() })
 

@@ -1,4 +1,4 @@
-import { PortError } from '../../ports/errors.js'
+import { PortError } from '../../ports/errors.ts'
 
 /** How to reach a host. Without a port or a user, the defaults of the login apply. */
 export interface Address {

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { type ParseOptions, parse, type SchemaOptions, type ToJSOptions, YAMLParseError } from 'yaml'
 import { z } from 'zod'
-import { textOf } from '../../files/bytes.js'
-import { PortError } from '../../ports/errors.js'
+import { textOf } from '../../files/bytes.ts'
+import { PortError } from '../../ports/errors.ts'
 
 /** Reads a file whose path comes from the spec. `field` is the field with this path, such as `machines.inventory`. */
 export async function readText(path: string, field: string): Promise<string> {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
-import type { Problem } from '../../core/model/problem.js'
-import { PortError } from '../../ports/errors.js'
-import type { Rights } from '../provider.js'
+import type { Problem } from '../../core/model/problem.ts'
+import { PortError } from '../../ports/errors.ts'
+import type { Rights } from '../provider.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
-import { mayChangeMinor, whyOtherVersion } from '../../core/model/version.js'
-import type { HostService } from '../../ports/services.js'
-import { type HostState, isProgramOf, whyBehind } from './host-state.js'
-import type { WantedFile, WantedService } from './wanted-service.js'
+import { mayChangeMinor, whyOtherVersion } from '../../core/model/version.ts'
+import type { HostService } from '../../ports/services.ts'
+import { type HostState, isProgramOf, whyBehind } from './host-state.ts'
+import type { WantedFile, WantedService } from './wanted-service.ts'
 
 /** A service on a host, compared with the release. */
 export interface FoundService extends HostService {

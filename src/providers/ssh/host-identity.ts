@@ -1,5 +1,5 @@
-import type { HostFacts } from '../../core/model/machine.js'
-import type { HostState } from './host-state.js'
+import type { HostFacts } from '../../core/model/machine.ts'
+import type { HostState } from './host-state.ts'
 
 /** The folders of static pods: kubeadm's, which most installers share, and that of RKE2. */
 const MANIFESTS = '/etc/kubernetes/manifests /var/lib/rancher/rke2/agent/pod-manifests'

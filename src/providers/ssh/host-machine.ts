@@ -1,11 +1,11 @@
-import type { Difference } from '../../core/model/difference.js'
-import type { HostFacts, Machine, MachineType } from '../../core/model/machine.js'
-import { HOST_OFFERING } from '../../core/model/machine.js'
-import type { FoundHost } from './hosts.js'
-import type { SshOptions } from './options.js'
-import { ROLE_NAMES } from './role-groups.js'
-import { NODE_SERVICES } from './standard-services.js'
-import { sha256, type WantedService } from './wanted-service.js'
+import type { Difference } from '../../core/model/difference.ts'
+import type { HostFacts, Machine, MachineType } from '../../core/model/machine.ts'
+import { HOST_OFFERING } from '../../core/model/machine.ts'
+import type { FoundHost } from './hosts.ts'
+import type { SshOptions } from './options.ts'
+import { ROLE_NAMES } from './role-groups.ts'
+import { NODE_SERVICES } from './standard-services.ts'
+import { sha256, type WantedService } from './wanted-service.ts'
 
 /** Returns one role of a host as a machine. */
 export function machineOf(found: FoundHost, role: MachineType, options: SshOptions): Machine {

@@ -1,4 +1,4 @@
-import { IDENTITY } from './host-identity.js'
+import { IDENTITY } from './host-identity.ts'
 
 /**
  * Scripts that noderoll runs on the hosts. They need only a POSIX shell, coreutils, util-linux and systemd.

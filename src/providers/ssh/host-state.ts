@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix'
-import { STANDARD_SERVICES } from './standard-services.js'
-import { manifestOf, readManifest, sha256, type WantedFile, type WantedService } from './wanted-service.js'
+import { STANDARD_SERVICES } from './standard-services.ts'
+import { manifestOf, readManifest, sha256, type WantedFile, type WantedService } from './wanted-service.ts'
 
 /** What the script `READ` prints about a host. */
 export interface HostState {

@@ -1,6 +1,6 @@
-import { PortError } from '../../ports/errors.js'
-import { type Address, parseAddress } from './address.js'
-import { filledIn, type TemplateHost } from './ansible/template.js'
+import { PortError } from '../../ports/errors.ts'
+import { type Address, parseAddress } from './address.ts'
+import { filledIn, type TemplateHost } from './ansible/template.ts'
 
 /** Ansible passes these variables to `ssh`, in this order. */
 const ARGUMENTS = ['ansible_ssh_args', 'ansible_ssh_common_args', 'ansible_ssh_extra_args']

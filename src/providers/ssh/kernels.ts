@@ -1,5 +1,5 @@
-import type { RebootSignal } from '../../core/model/machine.js'
-import { printableLine } from '../../core/text/printable.js'
+import type { RebootSignal } from '../../core/model/machine.ts'
+import { printableLine } from '../../core/text/printable.ts'
 
 /** Contains the release of the kernel that a host runs on purpose, as `uname -r` prints it. */
 const PINNED_KERNEL = '/etc/noderoll/pinned-kernel'

@@ -1,5 +1,5 @@
-import type { HostStamp } from '../../core/hosts/kept-reads.js'
-import type { FoundHost } from './hosts.js'
+import type { HostStamp } from '../../core/hosts/kept-reads.ts'
+import type { FoundHost } from './hosts.ts'
 
 interface LastRead {
   readonly found: FoundHost

@@ -1,4 +1,4 @@
-import type { Address } from './address.js'
+import type { Address } from './address.ts'
 
 /** `ufw limit` rejects the sixth connection within this time. It counts successful and rejected ones too. */
 const COUNTED_MS = 30_000

@@ -1,4 +1,4 @@
-import type { Connection } from './openssh/connection.js'
+import type { Connection } from './openssh/connection.ts'
 
 const IDLE_MS = 30_000
 /** Behind a jump host, each connection needs four processes and almost 3 MB. */

@@ -1,7 +1,7 @@
-import type { RebootSignal } from '../../core/model/machine.js'
-import { printableLine } from '../../core/text/printable.js'
-import { UNSUPPORTED } from './host-scripts.js'
-import { KERNELS, kernelSignalIn } from './kernels.js'
+import type { RebootSignal } from '../../core/model/machine.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import { UNSUPPORTED } from './host-scripts.ts'
+import { KERNELS, kernelSignalIn } from './kernels.ts'
 
 /** Argument: the boot id to end. The shutdown can kill this script, so only `UNSUPPORTED` proves a refusal. */
 export const REBOOT = `

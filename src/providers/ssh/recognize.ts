@@ -1,9 +1,9 @@
-import { isLoopback } from '../../core/access/address.js'
-import { hostEntryOf } from '../../core/hosts/host-entry.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { isWorkerNode } from '../../core/pools/guess-pools.js'
-import { usualLimit } from '../../core/pools/usual-limit.js'
-import type { Recognized } from '../provider.js'
+import { isLoopback } from '../../core/access/address.ts'
+import { hostEntryOf } from '../../core/hosts/host-entry.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { isWorkerNode } from '../../core/pools/guess-pools.ts'
+import { usualLimit } from '../../core/pools/usual-limit.ts'
+import type { Recognized } from '../provider.ts'
 
 /**
  * Lists the nodes as hosts. Connects to none of them. `etcdServers` are the URLs at which the API servers reach etcd.

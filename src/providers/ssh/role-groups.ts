@@ -1,5 +1,5 @@
-import { type MachineType, TYPE_ORDER } from '../../core/model/machine.js'
-import type { Groups } from './ansible/groups.js'
+import { type MachineType, TYPE_ORDER } from '../../core/model/machine.ts'
+import type { Groups } from './ansible/groups.ts'
 
 /** The names of the roles in an inventory and in services.yaml. */
 export const ROLE_NAMES = { etcd: 'etcd', control: 'masters', worker: 'nodes' } as const satisfies Record<

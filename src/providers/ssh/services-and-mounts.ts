@@ -1,6 +1,6 @@
-import type { HostState, ServiceState } from '../../core/offer/host-offer.js'
-import { printableLine } from '../../core/text/printable.js'
-import { propertiesIn } from './host-state.js'
+import type { HostState, ServiceState } from '../../core/offer/host-offer.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import { propertiesIn } from './host-state.ts'
 
 /** Arguments: services. Without any, it prints the active ones. It touches no file system, because a dead one hangs. */
 export const SERVICES_AND_MOUNTS = `

@@ -1,4 +1,4 @@
-import { filledIn, type TemplateHost } from './ansible/template.js'
+import { filledIn, type TemplateHost } from './ansible/template.ts'
 
 export function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`

@@ -1,8 +1,8 @@
-import type { Login, Shell, Shells } from '../../ports/shell.js'
-import type { SshEnvironment } from './environment.js'
-import { type Host, readHosts } from './inventory.js'
-import { sshOptions } from './options.js'
-import { SshClient } from './ssh-client.js'
+import type { Login, Shell, Shells } from '../../ports/shell.ts'
+import type { SshEnvironment } from './environment.ts'
+import { type Host, readHosts } from './inventory.ts'
+import { sshOptions } from './options.ts'
+import { SshClient } from './ssh-client.ts'
 
 export function shellOf(ssh: SshClient, host: Host): Shell {
   return {

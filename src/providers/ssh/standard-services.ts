@@ -1,4 +1,4 @@
-import type { MachineType } from '../../core/model/machine.js'
+import type { MachineType } from '../../core/model/machine.ts'
 
 /** Default settings of a service. services.yaml can override them. */
 interface StandardService {

@@ -2,7 +2,7 @@
  * The scripts that change the services of a host. Their first argument is the role. `host-scripts.ts` describes the
  * stored files.
  */
-import { BUSY, LOCKED } from './host-scripts.js'
+import { BUSY, LOCKED } from './host-scripts.ts'
 
 /** Sets `services` to the prepared services of the role, and `open` to those whose old files are still needed. */
 const IN_ROLE = `${LOCKED}

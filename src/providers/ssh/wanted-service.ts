@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import { printableLine } from '../../core/text/printable.js'
+import { printableLine } from '../../core/text/printable.ts'
 
 const seconds = z.number().min(0)
 

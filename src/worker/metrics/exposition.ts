@@ -1,6 +1,6 @@
-import type { Measured } from '../../api/monitoring.js'
-import { isEnded } from '../../core/model/progress.js'
-import { BUCKET_SECONDS, holdKindOf } from '../../core/monitoring/timing.js'
+import type { Measured } from '../../api/monitoring.ts'
+import { isEnded } from '../../core/model/progress.ts'
+import { BUCKET_SECONDS, holdKindOf } from '../../core/monitoring/timing.ts'
 
 export interface SeenRollout {
   readonly cluster: string

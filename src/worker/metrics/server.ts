@@ -3,10 +3,10 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Runtime } from '@temporalio/worker'
 import { Agent, request } from 'undici'
-import { NoderollError } from '../../client/noderoll-error.js'
-import { answerWithin } from '../../ports/deadline.js'
-import { exposition } from './exposition.js'
-import type { WorkflowReader } from './workflow-reader.js'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { answerWithin } from '../../ports/deadline.ts'
+import { exposition } from './exposition.ts'
+import type { WorkflowReader } from './workflow-reader.ts'
 
 /** By default, Prometheus waits 10 s for a scrape. */
 const SCRAPE_MS = 8_000

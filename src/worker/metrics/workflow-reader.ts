@@ -1,10 +1,10 @@
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
-import { type Measured, metricsQuery, NOTIFICATION_WORKFLOW } from '../../api/monitoring.js'
-import { clusterOf, WORKFLOW } from '../../client/running-rollouts.js'
-import { CODE, statusOf as grpcStatusOf } from '../../client/service-error.js'
-import { asResult } from '../../client/temporal-error.js'
-import { answerWithin } from '../../ports/deadline.js'
-import type { Seen, SeenRollout } from './exposition.js'
+import { type Measured, metricsQuery, NOTIFICATION_WORKFLOW } from '../../api/monitoring.ts'
+import { clusterOf, WORKFLOW } from '../../client/running-rollouts.ts'
+import { CODE, statusOf as grpcStatusOf } from '../../client/service-error.ts'
+import { asResult } from '../../client/temporal-error.ts'
+import { answerWithin } from '../../ports/deadline.ts'
+import type { Seen, SeenRollout } from './exposition.ts'
 
 const NOTICE_WORKFLOW = 'nodeNotice'
 const ENDED_WITHIN_MS = 24 * 3_600_000

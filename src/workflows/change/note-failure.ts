@@ -1,10 +1,10 @@
-import type { FailureType } from '../../api/failures.js'
-import { failureIdOf } from '../../core/model/change.js'
-import { reasonOf } from '../../core/remedies/causes.js'
-import { currentStage } from '../../core/steering/stages.js'
-import type { BatchFailure } from '../outcome.js'
-import type { Rollout } from '../rollout.js'
-import { openGates } from '../steering/gates.js'
+import type { FailureType } from '../../api/failures.ts'
+import { failureIdOf } from '../../core/model/change.ts'
+import { reasonOf } from '../../core/remedies/causes.ts'
+import { currentStage } from '../../core/steering/stages.ts'
+import type { BatchFailure } from '../outcome.ts'
+import type { Rollout } from '../rollout.ts'
+import { openGates } from '../steering/gates.ts'
 
 const LONGEST_MESSAGE = 1_000
 /** A check has found damage. */

@@ -1,8 +1,8 @@
-import { settingsLost } from '../../core/change/earlier-settings.js'
-import { takesDown } from '../../core/model/batch.js'
-import { positionIn } from '../../core/steering/stages.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import { asStepOf } from '../node/step-failed.js'
+import { settingsLost } from '../../core/change/earlier-settings.ts'
+import { takesDown } from '../../core/model/batch.ts'
+import { positionIn } from '../../core/steering/stages.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import { asStepOf } from '../node/step-failed.ts'
 
 /** Waits until the open change has all events so far. A node that only returns to service does not give up. */
 export function writeAhead({ name, job, rollout }: RollingNode): Promise<void> {

@@ -1,10 +1,10 @@
 import { CancellationScope, log, startChild, uuid4, workflowInfo } from '@temporalio/workflow'
-import { NOTIFICATION_WORKFLOW } from '../../api/monitoring.js'
-import type { Subscription } from '../../core/model/subscription.js'
-import type { Notification } from '../../core/monitoring/notification.js'
-import { withSpecFile } from '../../core/monitoring/spec-file.js'
-import { inMarkdown } from '../../core/text/printable.js'
-import type { sendNotification } from './send-notification.js'
+import { NOTIFICATION_WORKFLOW } from '../../api/monitoring.ts'
+import type { Subscription } from '../../core/model/subscription.ts'
+import type { Notification } from '../../core/monitoring/notification.ts'
+import { withSpecFile } from '../../core/monitoring/spec-file.ts'
+import { inMarkdown } from '../../core/text/printable.ts'
+import type { sendNotification } from './send-notification.ts'
 
 const LONGEST_LINE = 2_000
 

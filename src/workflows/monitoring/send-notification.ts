@@ -1,7 +1,7 @@
 import { proxyActivities } from '@temporalio/workflow'
-import { GENERATION } from '../../api/generation.js'
-import type { Envelope, NotificationActivities } from '../../api/monitoring.js'
-import { withActivityErrors } from '../activity-errors.js'
+import { GENERATION } from '../../api/generation.ts'
+import type { Envelope, NotificationActivities } from '../../api/monitoring.ts'
+import { withActivityErrors } from '../activity-errors.ts'
 
 const { deliverNotification } = proxyActivities<NotificationActivities>({
   startToCloseTimeout: '1 minute',

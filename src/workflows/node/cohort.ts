@@ -1,11 +1,11 @@
 import { uuid4 } from '@temporalio/workflow'
-import type { Cordoned } from '../../api/activities.js'
-import type { Intent } from '../../core/admission/rule.js'
-import { type Batch, sayBatch, takesDown } from '../../core/model/batch.js'
-import type { Rollout } from '../rollout.js'
-import { askAdmission } from '../steering/ask.js'
-import { SLACK_SECONDS, step, timedStep } from '../steps.js'
-import { asStepOf } from './step-failed.js'
+import type { Cordoned } from '../../api/activities.ts'
+import type { Intent } from '../../core/admission/rule.ts'
+import { type Batch, sayBatch, takesDown } from '../../core/model/batch.ts'
+import type { Rollout } from '../rollout.ts'
+import { askAdmission } from '../steering/ask.ts'
+import { SLACK_SECONDS, step, timedStep } from '../steps.ts'
+import { asStepOf } from './step-failed.ts'
 
 /** Nodes that share one preflight and one cordon, because each of these steps reads the whole cluster. */
 export class Cohort {

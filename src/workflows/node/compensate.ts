@@ -1,10 +1,10 @@
-import { sayBoth } from '../../core/text/sentences.js'
-import type { FailedStep } from '../outcome.js'
-import type { Strategy } from '../strategies/strategy.js'
-import { markFailed } from './mark-failed.js'
-import type { NodeEnd, RollingNode } from './rolling-node.js'
-import { failureOf } from './step-failed.js'
-import { uncordon, verify } from './verify.js'
+import { sayBoth } from '../../core/text/sentences.ts'
+import type { FailedStep } from '../outcome.ts'
+import type { Strategy } from '../strategies/strategy.ts'
+import { markFailed } from './mark-failed.ts'
+import type { NodeEnd, RollingNode } from './rolling-node.ts'
+import { failureOf } from './step-failed.ts'
+import { uncordon, verify } from './verify.ts'
 
 /** How many times noderoll tries the way back if the provider did not respond, and the machine is still off. */
 const MOST_ROUNDS = 3

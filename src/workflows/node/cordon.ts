@@ -1,5 +1,5 @@
-import { Withdrawn } from '../rollout.js'
-import type { RollingNode } from './rolling-node.js'
+import { Withdrawn } from '../rollout.ts'
+import type { RollingNode } from './rolling-node.ts'
 
 /** Thrown if a node turns out to need no change. */
 export class UpToDate extends Withdrawn {}

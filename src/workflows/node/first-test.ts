@@ -1,9 +1,9 @@
-import { takesDown } from '../../core/model/batch.js'
-import type { TestPodSettings } from '../../core/model/test-pod.js'
-import { isToDelete } from '../../core/strategies/rules.js'
-import { SHORT_SECONDS, step } from '../steps.js'
-import type { RollingNode } from './rolling-node.js'
-import { asStepOf } from './step-failed.js'
+import { takesDown } from '../../core/model/batch.ts'
+import type { TestPodSettings } from '../../core/model/test-pod.ts'
+import { isToDelete } from '../../core/strategies/rules.ts'
+import { SHORT_SECONDS, step } from '../steps.ts'
+import type { RollingNode } from './rolling-node.ts'
+import { asStepOf } from './step-failed.ts'
 
 /** Undefined if the node needs no test before its change. A failed node keeps the checks of its first attempt. */
 export function firstTestOf({ job: { node, baseline }, rollout }: RollingNode): TestPodSettings | undefined {

@@ -1,12 +1,12 @@
-import type { HookCall } from '../../api/steering.js'
-import { takesDown } from '../../core/model/batch.js'
-import type { OwedHook } from '../../core/model/change.js'
-import { writeAhead } from '../change/write-ahead.js'
-import type { Rollout } from '../rollout.js'
-import { Withdrawn } from '../rollout.js'
-import { SLACK_SECONDS, step } from '../steps.js'
-import type { NodeEnd, RollingNode } from './rolling-node.js'
-import { asStepOf, failureOf } from './step-failed.js'
+import type { HookCall } from '../../api/steering.ts'
+import { takesDown } from '../../core/model/batch.ts'
+import type { OwedHook } from '../../core/model/change.ts'
+import { writeAhead } from '../change/write-ahead.ts'
+import type { Rollout } from '../rollout.ts'
+import { Withdrawn } from '../rollout.ts'
+import { SLACK_SECONDS, step } from '../steps.ts'
+import type { NodeEnd, RollingNode } from './rolling-node.ts'
+import { asStepOf, failureOf } from './step-failed.ts'
 
 /** A rollout that has failed, or was cancelled with --now, waits at most this long for the second hook. */
 const LAST_CALL_SECONDS = 60

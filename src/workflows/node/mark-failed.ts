@@ -1,12 +1,12 @@
 import { CancellationScope } from '@temporalio/workflow'
-import type { NodeJob } from '../../api/activities.js'
-import { failedOf } from '../../api/failures.js'
-import type { PowerState } from '../../core/model/machine.js'
-import { sayStep } from '../../core/model/progress.js'
-import { rulesOf } from '../../core/strategies/rules.js'
-import type { FailedStep } from '../outcome.js'
-import type { Rollout } from '../rollout.js'
-import { step } from '../steps.js'
+import type { NodeJob } from '../../api/activities.ts'
+import { failedOf } from '../../api/failures.ts'
+import type { PowerState } from '../../core/model/machine.ts'
+import { sayStep } from '../../core/model/progress.ts'
+import { rulesOf } from '../../core/strategies/rules.ts'
+import type { FailedStep } from '../outcome.ts'
+import type { Rollout } from '../rollout.ts'
+import { step } from '../steps.ts'
 
 /** Cordons a node, and records its failure on the Node and in the result (K2). Returns the power of its machine. */
 export async function markFailed(rollout: Rollout, job: NodeJob, failed: FailedStep): Promise<PowerState | null> {

@@ -1,8 +1,8 @@
-import { failedOf } from '../../api/failures.js'
-import { sayNames } from '../../core/text/lists.js'
-import type { FailedStep } from '../outcome.js'
-import { step } from '../steps.js'
-import type { RollingNode } from './rolling-node.js'
+import { failedOf } from '../../api/failures.ts'
+import { sayNames } from '../../core/text/lists.ts'
+import type { FailedStep } from '../outcome.ts'
+import { step } from '../steps.ts'
+import type { RollingNode } from './rolling-node.ts'
 
 /**
  * If the drain of a node is blocked and the spec allows a quarantine, puts the node in quarantine and returns null.

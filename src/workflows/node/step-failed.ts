@@ -1,8 +1,8 @@
 import { ActivityFailure, RetryState, TemporalFailure } from '@temporalio/common'
 import { CancelledFailure, isCancellation } from '@temporalio/workflow'
-import { failedOf, isTemporaryFailure } from '../../api/failures.js'
-import { sayStep } from '../../core/model/progress.js'
-import type { FailedStep } from '../outcome.js'
+import { failedOf, isTemporaryFailure } from '../../api/failures.ts'
+import { sayStep } from '../../core/model/progress.ts'
+import type { FailedStep } from '../outcome.ts'
 
 /** The failure of a step, with the names of its nodes. */
 export class StepFailed extends TemporalFailure {

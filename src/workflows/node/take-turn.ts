@@ -1,9 +1,9 @@
-import { batchNodeName, sayBatch } from '../../core/model/batch.js'
-import type { Rollout } from '../rollout.js'
-import { SLACK_SECONDS, step } from '../steps.js'
-import { awaitRecovery } from '../workloads/recovery.js'
-import type { RollingNode } from './rolling-node.js'
-import { asStepOf } from './step-failed.js'
+import { batchNodeName, sayBatch } from '../../core/model/batch.ts'
+import type { Rollout } from '../rollout.ts'
+import { SLACK_SECONDS, step } from '../steps.ts'
+import { awaitRecovery } from '../workloads/recovery.ts'
+import type { RollingNode } from './rolling-node.ts'
+import { asStepOf } from './step-failed.ts'
 
 /** A step knows only the nodes at its start, so it must be short. In a long wait, longer steps keep the history small. */
 const STEP_SECONDS = { least: 3, most: 60, perSecondWaited: 0.2 }

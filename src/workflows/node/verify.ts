@@ -1,11 +1,11 @@
-import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
-import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
-import { batchNodeName } from '../../core/model/batch.js'
-import type { Rollout } from '../rollout.js'
-import { SLACK_SECONDS, step } from '../steps.js'
-import { markFailed } from './mark-failed.js'
-import type { RollingNode } from './rolling-node.js'
-import { asStepOf, failureOf, StepFailed } from './step-failed.js'
+import { NODE_MONITOR_SECONDS } from '../../api/timing.ts'
+import type { Healthy, VerifyJob } from '../../api/verify-activities.ts'
+import { batchNodeName } from '../../core/model/batch.ts'
+import type { Rollout } from '../rollout.ts'
+import { SLACK_SECONDS, step } from '../steps.ts'
+import { markFailed } from './mark-failed.ts'
+import type { RollingNode } from './rolling-node.ts'
+import { asStepOf, failureOf, StepFailed } from './step-failed.ts'
 
 /** How many times a node may change between its verification and its uncordon. */
 const MOST_VERIFICATIONS = 3

@@ -1,10 +1,10 @@
 import { CancellationScope } from '@temporalio/workflow'
-import { Cohort } from '../node/cohort.js'
-import { compensate } from '../node/compensate.js'
-import { markFailed } from '../node/mark-failed.js'
-import { RollingNode } from '../node/rolling-node.js'
-import type { Rollout } from '../rollout.js'
-import { strategyOf } from '../strategies/table.js'
+import { Cohort } from '../node/cohort.ts'
+import { compensate } from '../node/compensate.ts'
+import { markFailed } from '../node/mark-failed.ts'
+import { RollingNode } from '../node/rolling-node.ts'
+import type { Rollout } from '../rollout.ts'
+import { strategyOf } from '../strategies/table.ts'
 
 /** Cordons the verified nodes on which no pod starts. If their strategy still can, it undoes their change (K2). */
 export function takeBackUnfitNodes(rollout: Rollout): Promise<void> {

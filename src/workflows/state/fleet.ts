@@ -1,6 +1,6 @@
-import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.js'
-import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.js'
-import { ONE_SLOT, type SlowStart } from '../../core/choice/slow-start.js'
+import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.ts'
+import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.ts'
+import { ONE_SLOT, type SlowStart } from '../../core/choice/slow-start.ts'
 import {
   type Batch,
   type BatchNode,
@@ -10,12 +10,12 @@ import {
   type Position,
   START_POSITION,
   takesDown,
-} from '../../core/model/batch.js'
-import type { LoggedStep, NodeStep, Progress } from '../../core/model/progress.js'
-import { isToDelete } from '../../core/strategies/rules.js'
-import { bounded, MOST_NAMES } from '../../core/text/lists.js'
-import { NodeSteps } from './node-steps.js'
-import type { Requests } from './requests.js'
+} from '../../core/model/batch.ts'
+import type { LoggedStep, NodeStep, Progress } from '../../core/model/progress.ts'
+import { isToDelete } from '../../core/strategies/rules.ts'
+import { bounded, MOST_NAMES } from '../../core/text/lists.ts'
+import { NodeSteps } from './node-steps.ts'
+import type { Requests } from './requests.ts'
 
 type Names = Progress['done']
 const NO_NAMES: Names = { count: 0, names: [] }

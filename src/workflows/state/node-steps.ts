@@ -1,5 +1,5 @@
-import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../../core/model/batch.js'
-import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../../core/model/progress.js'
+import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../../core/model/batch.ts'
+import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../../core/model/progress.ts'
 
 interface Tracked {
   readonly of: BatchNode

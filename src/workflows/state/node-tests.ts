@@ -1,6 +1,6 @@
-import type { NodeTest, TestedNodes } from '../../core/model/test-pod.js'
-import { TEST_POD_SECONDS } from '../../core/offer/pod-checks.js'
-import { withTest } from '../../core/offer/tested-nodes.js'
+import type { NodeTest, TestedNodes } from '../../core/model/test-pod.ts'
+import { TEST_POD_SECONDS } from '../../core/offer/pod-checks.ts'
+import { withTest } from '../../core/offer/tested-nodes.ts'
 
 /** A rollout waits at most this long in all for test pods that do not run, as in an air gap. */
 const MOST_LOST_SECONDS = 55

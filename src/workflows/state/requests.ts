@@ -1,7 +1,7 @@
-import { HAND_OVER } from '../../api/generation.js'
-import type { Position } from '../../core/model/batch.js'
-import type { Progress } from '../../core/model/progress.js'
-import { Resets } from './resets.js'
+import { HAND_OVER } from '../../api/generation.ts'
+import type { Position } from '../../core/model/batch.ts'
+import type { Progress } from '../../core/model/progress.ts'
+import { Resets } from './resets.ts'
 
 export interface CancelRequest {
   readonly kind: Progress['cancelRequested']

@@ -1,6 +1,6 @@
 import { ActivityFailure } from '@temporalio/common'
 import { CancellationScope, condition, patched, workflowInfo } from '@temporalio/workflow'
-import { step } from '../steps.js'
+import { step } from '../steps.ts'
 
 /**
  * Counts the resets of this run. After a reset, the history lacks the last steps of the rollout, such as the stop of a

@@ -1,10 +1,10 @@
-import { type KnownChange, NO_CHANGE } from '../../core/change/known-change.js'
-import { START_STATE, type SteeringState } from '../../core/model/steering-state.js'
-import { type CarriedDisplay, Display } from './display.js'
-import { type CarriedFleet, Fleet } from './fleet.js'
-import { Requests } from './requests.js'
-import { RolloutChange } from './rollout-change.js'
-import { Steering } from './steering.js'
+import { type KnownChange, NO_CHANGE } from '../../core/change/known-change.ts'
+import { START_STATE, type SteeringState } from '../../core/model/steering-state.ts'
+import { type CarriedDisplay, Display } from './display.ts'
+import { type CarriedFleet, Fleet } from './fleet.ts'
+import { Requests } from './requests.ts'
+import { RolloutChange } from './rollout-change.ts'
+import { Steering } from './steering.ts'
 
 /** The owners of a rollout's state. Other files read their fields, and change them only through methods. */
 export interface RolloutState {

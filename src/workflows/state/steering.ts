@@ -1,9 +1,9 @@
-import { withApproval, withQuestion } from '../../core/admission/approval.js'
-import type { SteeringFacts } from '../../core/admission/rule.js'
-import { withDonorTried } from '../../core/admission/soak.js'
-import type { KnownChange } from '../../core/change/known-change.js'
-import type { ObjectGate } from '../../core/model/gate.js'
-import type { SteeringPolicy } from '../../core/model/steering-policy.js'
+import { withApproval, withQuestion } from '../../core/admission/approval.ts'
+import type { SteeringFacts } from '../../core/admission/rule.ts'
+import { withDonorTried } from '../../core/admission/soak.ts'
+import type { KnownChange } from '../../core/change/known-change.ts'
+import type { ObjectGate } from '../../core/model/gate.ts'
+import type { SteeringPolicy } from '../../core/model/steering-policy.ts'
 import {
   type Approval,
   type GateReading,
@@ -12,14 +12,14 @@ import {
   type Soak,
   START_STATE,
   type SteeringState,
-} from '../../core/model/steering-state.js'
+} from '../../core/model/steering-state.ts'
 import {
   type ReadingTimes,
   withNodeReturned,
   withReadings,
   withSlotTaken,
   withWatch,
-} from '../../core/steering/object-watch.js'
+} from '../../core/steering/object-watch.ts'
 import {
   positionIn,
   withNodeDone,
@@ -27,8 +27,8 @@ import {
   withSoak,
   withSoakPassed,
   withStagesEnded,
-} from '../../core/steering/stages.js'
-import type { RolloutChange } from './rollout-change.js'
+} from '../../core/steering/stages.ts'
+import type { RolloutChange } from './rollout-change.ts'
 
 type Watched = Omit<SteeringState, keyof KnownChange['steering']>
 

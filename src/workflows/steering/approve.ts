@@ -1,9 +1,9 @@
 import { setHandler } from '@temporalio/workflow'
-import { failure } from '../../api/failures.js'
-import { type ApproveRequest, approveUpdate } from '../../api/steering.js'
-import { whyNotApprovable } from '../../core/admission/approval.js'
-import type { Approval } from '../../core/model/steering-state.js'
-import type { RolloutState } from '../state/rollout-state.js'
+import { failure } from '../../api/failures.ts'
+import { type ApproveRequest, approveUpdate } from '../../api/steering.ts'
+import { whyNotApprovable } from '../../core/admission/approval.ts'
+import type { Approval } from '../../core/model/steering-state.ts'
+import type { RolloutState } from '../state/rollout-state.ts'
 
 export function handleApprovals({ steering, requests, display }: RolloutState): void {
   const approve = ({ stage, by }: ApproveRequest): Approval => {

@@ -1,5 +1,5 @@
-import type { GateReading } from '../../core/model/steering-state.js'
-import type { Rollout } from '../rollout.js'
+import type { GateReading } from '../../core/model/steering-state.ts'
+import type { Rollout } from '../rollout.ts'
 
 /** No node begins with an older reading of the gates. */
 export const OLDEST_READING_SECONDS = 60

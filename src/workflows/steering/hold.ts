@@ -1,9 +1,9 @@
 import { condition } from '@temporalio/workflow'
-import { approvalRequest } from '../../core/admission/approval-request.js'
-import type { Held } from '../../core/admission/rule.js'
-import { nextCheckMs } from '../../core/admission/soak.js'
-import type { Hold, HoldKind } from '../../core/model/hold.js'
-import type { Rollout } from '../rollout.js'
+import { approvalRequest } from '../../core/admission/approval-request.ts'
+import type { Held } from '../../core/admission/rule.ts'
+import { nextCheckMs } from '../../core/admission/soak.ts'
+import type { Hold, HoldKind } from '../../core/model/hold.ts'
+import type { Rollout } from '../rollout.ts'
 
 const CANCEL_IN_SOAK =
   'A cancel uncordons the old nodes, and gives no all-clear. To end sooner, cancel, and repeat the move with drainNodes.soak 0'

@@ -1,10 +1,10 @@
-import { takesDown } from '../../core/model/batch.js'
-import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import { takeDown } from '../node/take-down.js'
-import { step } from '../steps.js'
-import { restart } from './restart.js'
-import type { Compensated, Strategy } from './strategy.js'
+import { takesDown } from '../../core/model/batch.ts'
+import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import { takeDown } from '../node/take-down.ts'
+import { step } from '../steps.ts'
+import { restart } from './restart.ts'
+import type { Compensated, Strategy } from './strategy.ts'
 
 const ANY_SETTINGS: PoolSettings = { ...NO_SETTINGS, anyModel: true }
 const NO_WAY_BACK: Compensated = { kind: 'broken', why: 'a reboot cannot be undone, so check the machine' }

@@ -1,5 +1,5 @@
-import { restart } from './restart.js'
-import type { Strategy } from './strategy.js'
+import { restart } from './restart.ts'
+import type { Strategy } from './strategy.ts'
 
 /** Has the same steps as `restart`. For this strategy, `resizeMachine` also creates the root disk again. */
 export const reimage: Strategy = {

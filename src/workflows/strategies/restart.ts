@@ -1,12 +1,12 @@
-import type { Started } from '../../api/activities.js'
-import { offeringsToTry } from '../../core/model/batch.js'
-import { NO_SETTINGS } from '../../core/model/pool.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import { failureOf, StepFailed } from '../node/step-failed.js'
-import { takeDown } from '../node/take-down.js'
-import type { FailedStep } from '../outcome.js'
-import { step } from '../steps.js'
-import type { Compensated, Strategy } from './strategy.js'
+import type { Started } from '../../api/activities.ts'
+import { offeringsToTry } from '../../core/model/batch.ts'
+import { NO_SETTINGS } from '../../core/model/pool.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import { failureOf, StepFailed } from '../node/step-failed.ts'
+import { takeDown } from '../node/take-down.ts'
+import type { FailedStep } from '../outcome.ts'
+import { step } from '../steps.ts'
+import type { Compensated, Strategy } from './strategy.ts'
 
 /** Stops the machine, changes it and starts it again (CKS-17). Never changes a running machine. */
 export const restart: Strategy = {

@@ -1,9 +1,9 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import { takeDown } from '../node/take-down.js'
-import { type StepOptions, step } from '../steps.js'
-import type { Strategy } from './strategy.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import { takeDown } from '../node/take-down.ts'
+import { type StepOptions, step } from '../steps.ts'
+import type { Strategy } from './strategy.ts'
 
 /** Installs the prepared files, and restarts the services of a host one after the other (KTRW-04). */
 export const services: Strategy = {

@@ -1,6 +1,6 @@
-import type { VerifyJob } from '../../api/verify-activities.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import type { FailedStep } from '../outcome.js'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import type { FailedStep } from '../outcome.ts'
 
 /** The state of a machine after the way back (K2). */
 export type Compensated =

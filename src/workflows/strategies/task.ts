@@ -1,12 +1,12 @@
-import type { TaskJob } from '../../api/tasks.js'
-import type { VerifyJob } from '../../api/verify-activities.js'
-import { takesDown } from '../../core/model/batch.js'
-import { NO_SETTINGS } from '../../core/model/pool.js'
-import { taskOf } from '../../core/model/task.js'
-import type { RollingNode } from '../node/rolling-node.js'
-import { takeDown } from '../node/take-down.js'
-import { SLACK_SECONDS, step } from '../steps.js'
-import type { Strategy } from './strategy.js'
+import type { TaskJob } from '../../api/tasks.ts'
+import type { VerifyJob } from '../../api/verify-activities.ts'
+import { takesDown } from '../../core/model/batch.ts'
+import { NO_SETTINGS } from '../../core/model/pool.ts'
+import { taskOf } from '../../core/model/task.ts'
+import type { RollingNode } from '../node/rolling-node.ts'
+import { takeDown } from '../node/take-down.ts'
+import { SLACK_SECONDS, step } from '../steps.ts'
+import type { Strategy } from './strategy.ts'
 
 /** A kubelet of another minor version reports Ready first, and restarts its static pods up to ten seconds later. */
 const STATIC_PODS_SECONDS = 20

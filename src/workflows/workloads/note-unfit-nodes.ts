@@ -1,7 +1,7 @@
-import type { Disturbed } from '../../core/model/workload-state.js'
-import { asStepOf, failureOf } from '../node/step-failed.js'
-import type { Rollout } from '../rollout.js'
-import { step } from '../steps.js'
+import type { Disturbed } from '../../core/model/workload-state.ts'
+import { asStepOf, failureOf } from '../node/step-failed.ts'
+import type { Rollout } from '../rollout.ts'
+import { step } from '../steps.ts'
 
 /** Returns true if the pods of these workloads cannot start on some changed nodes. The rollout takes those back. */
 export async function noteUnfitNodes(

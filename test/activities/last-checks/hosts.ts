@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream'
 import { onTestFinished, vi } from 'vitest'
-import * as hostScripts from '../../../src/providers/ssh/host-scripts.js'
-import { REBOOT, REBOOT_SIGNAL } from '../../../src/providers/ssh/reboot-scripts.js'
-import { SERVICES_AND_MOUNTS } from '../../../src/providers/ssh/services-and-mounts.js'
-import { SshClient } from '../../../src/providers/ssh/ssh-client.js'
-import { CHECK, INSTALL, START, STATE } from '../../../src/providers/ssh/tasks/scripts.js'
-import { ACCEPT, CONFIRM, UPDATE } from '../../../src/providers/ssh/update-scripts.js'
-import { readManifest, sha256 } from '../../../src/providers/ssh/wanted-service.js'
-import { StandInHost } from '../../support/ssh/stand-in-hosts.js'
+import * as hostScripts from '../../../src/providers/ssh/host-scripts.ts'
+import { REBOOT, REBOOT_SIGNAL } from '../../../src/providers/ssh/reboot-scripts.ts'
+import { SERVICES_AND_MOUNTS } from '../../../src/providers/ssh/services-and-mounts.ts'
+import { SshClient } from '../../../src/providers/ssh/ssh-client.ts'
+import { CHECK, INSTALL, START, STATE } from '../../../src/providers/ssh/tasks/scripts.ts'
+import { ACCEPT, CONFIRM, UPDATE } from '../../../src/providers/ssh/update-scripts.ts'
+import { readManifest, sha256 } from '../../../src/providers/ssh/wanted-service.ts'
+import { StandInHost } from '../../support/ssh/stand-in-hosts.ts'
 
 const { READ, VERSIONS, STORE, PREPARE, SUMS } = hostScripts
 const INHERITED = { SERVICES_AND_MOUNTS, VERSIONS, REBOOT, REBOOT_SIGNAL, CHECK, INSTALL, START, STATE }

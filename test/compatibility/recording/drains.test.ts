@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { addBudget, evictions, PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { allowDrain, cordonedNodes, drainSpec, startTwoPools, withEmptyDir } from '../../support/rollout/drain-shell.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { allowTestPod } from '../../support/rollout/test-pod-role.js'
-import { serving } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
-import { Recorder } from './recorder.js'
+import { addBudget, evictions, PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { allowDrain, cordonedNodes, drainSpec, startTwoPools, withEmptyDir } from '../../support/rollout/drain-shell.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { allowTestPod } from '../../support/rollout/test-pod-role.ts'
+import { serving } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { Recorder } from './recorder.ts'
 
 const MOVE = { selector: 'pool=old', to: 'pool=new', soak: '2s' }
 

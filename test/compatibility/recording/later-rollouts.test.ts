@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { Living } from '../../rollout/living/living.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopLocalServer } from '../../support/rollout/local-commands.js'
-import { PATIENT, RESIZE } from '../upgrade-bed.js'
-import { LEASES, Recorder } from './recorder.js'
+import { Living } from '../../rollout/living/living.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopLocalServer } from '../../support/rollout/local-commands.ts'
+import { PATIENT, RESIZE } from '../upgrade-bed.ts'
+import { LEASES, Recorder } from './recorder.ts'
 
 describeRollout('the scenes of what a rollout leaves for later ones', {}, (bed) => {
   const [ops, record] = [new Living(bed), new Recorder(bed)]

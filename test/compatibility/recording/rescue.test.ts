@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { POD_NEEDS } from '../../../simulation/kubelets/pod-object.js'
-import { Living } from '../../rollout/living/living.js'
-import { startReceiver } from '../../support/endpoints/receiver.js'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { PATIENT, untilPaused } from '../upgrade-bed.js'
-import { Recorder } from './recorder.js'
+import { POD_NEEDS } from '../../../simulation/kubelets/pod-object.ts'
+import { Living } from '../../rollout/living/living.ts'
+import { startReceiver } from '../../support/endpoints/receiver.ts'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { PATIENT, untilPaused } from '../upgrade-bed.ts'
+import { Recorder } from './recorder.ts'
 
 const RESIZE = { ...PATIENT, pools: { worker: { offering: 'large' } }, workloads: { timeout: '30s' }, notify: ['hook'] }
 

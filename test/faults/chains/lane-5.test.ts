@@ -1,3 +1,3 @@
-import { describeChains } from '../../support/chains/describe-chains.js'
+import { describeChains } from '../../support/chains/describe-chains.ts'
 
 describeChains(5)

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { KillPoint } from '../../support/rollout/kill-point.js'
-import { ChaosBed, type ChaosCluster } from './chaos-bed.js'
-import { deal, randomFrom } from './points.js'
+import type { KillPoint } from '../../support/rollout/kill-point.ts'
+import { ChaosBed, type ChaosCluster } from './chaos-bed.ts'
+import { deal, randomFrom } from './points.ts'
 
 const RUNS = Number(process.env.NODEROLL_CHAOS_RUNS ?? 5)
 const SEED = Number(process.env.NODEROLL_CHAOS_SEED ?? randomInt(2 ** 31))

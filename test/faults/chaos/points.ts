@@ -1,4 +1,4 @@
-import { type KillPoint, PHASES } from '../../support/rollout/kill-point.js'
+import { type KillPoint, PHASES } from '../../support/rollout/kill-point.ts'
 
 /** The activities of a rollout, in order. */
 const STEPS = [

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed, type CommandProcess } from '../../support/rollout/command.js'
-import { realTemporal } from '../../support/run/parts.js'
-import { StubWorker, stubSpec } from '../../support/temporal/stub-worker.js'
-import { type Fault, TemporalProxy } from '../../support/temporal/temporal-proxy.js'
+import { CommandBed, type CommandProcess } from '../../support/rollout/command.ts'
+import { realTemporal } from '../../support/run/parts.ts'
+import { StubWorker, stubSpec } from '../../support/temporal/stub-worker.ts'
+import { type Fault, TemporalProxy } from '../../support/temporal/temporal-proxy.ts'
 
 const EXPIRED: Fault = { code: 16, message: 'Jwt is expired' }
 const WEDGED: Fault = { code: 9, message: 'Unable to query workflow due to Workflow Task in failed state.' }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CommandBed } from '../../support/rollout/command.js'
-import { StubWorker, stubSpec } from '../../support/temporal/stub-worker.js'
-import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.js'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { StubWorker, stubSpec } from '../../support/temporal/stub-worker.ts'
+import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.ts'
 
 describe('noderoll watch, while Temporal is down', () => {
   let temporal: TemporalServer

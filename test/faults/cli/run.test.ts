@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { isAlive } from '../../../src/local/processes.js'
-import { addBudget } from '../../support/rollout/batch-pods.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { localServerPid, stopLocalServer, temporalCli } from '../../support/rollout/local-commands.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { workflowBundle } from '../../support/temporal/bundle.js'
-import { waitUntil } from '../../support/wait.js'
+import { isAlive } from '../../../src/local/processes.ts'
+import { addBudget } from '../../support/rollout/batch-pods.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { localServerPid, stopLocalServer, temporalCli } from '../../support/rollout/local-commands.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { workflowBundle } from '../../support/temporal/bundle.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describe('noderoll run, interrupted while a machine is off', () => {
   let bed: RolloutBed

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os'
 import { expect, it, onTestFinished } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { reportIn } from '../../support/rollout/run-commands.js'
-import { freshRunner, signalJob } from '../../support/rollout/runner.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { reportIn } from '../../support/rollout/run-commands.ts'
+import { freshRunner, signalJob } from '../../support/rollout/runner.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LEASE = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll'
 const JOB = ['run', '--yes', '--take-over-silent']

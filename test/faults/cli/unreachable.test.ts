@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { CommandBed } from '../../support/rollout/command.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER } from '../../support/rollout/rollout-bed.js'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER } from '../../support/rollout/rollout-bed.ts'
 
 const LARGE = { worker: { offering: 'large' } } as const
 

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { NoticeBed, VM } from '../../support/notices/notice-bed.js'
-import { expectAsFound, found } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { WorkerPods } from '../../support/rollout/worker-pods.js'
-import { compiled } from '../../support/run/compiled.js'
-import { waitUntil } from '../../support/wait.js'
+import { NoticeBed, VM } from '../../support/notices/notice-bed.ts'
+import { expectAsFound, found } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { WorkerPods } from '../../support/rollout/worker-pods.ts'
+import { compiled } from '../../support/run/compiled.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a notice and kill -9', {}, (bed) => {
   const azure = new NoticeBed(bed)

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { BED, Living, REBOOT, RESIZE } from '../../rollout/living/living.js'
-import { warningsOf } from '../../support/plan-sentences.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { announcedOutages, fillCluster, type SizedApp } from '../../support/rollout/full-cluster.js'
+import { BED, Living, REBOOT, RESIZE } from '../../rollout/living/living.ts'
+import { warningsOf } from '../../support/plan-sentences.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { announcedOutages, fillCluster, type SizedApp } from '../../support/rollout/full-cluster.ts'
 
 const NODE_MIB = 3_840
 const APP = fc.record({

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { CRASHES, Living, RESIZE } from '../../rollout/living/living.js'
-import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import { CRASHES, Living, RESIZE } from '../../rollout/living/living.ts'
+import { patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const STORY = fc.record({
   origin: fc.constantFrom('was there', 'is installed', 'wakes from zero', 'grows', 'never runs'),

@@ -1,3 +1,3 @@
-import { describeRandomRollouts } from '../../support/strategies/random-rollouts.js'
+import { describeRandomRollouts } from '../../support/strategies/random-rollouts.ts'
 
 await describeRandomRollouts('restart')

@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { isCordoned, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { isCordoned, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const THROTTLED = { kind: 'status', status: 429, retryAfterSeconds: 1 } as const
 const LONG = { machineTimeout: '2m', batchTimeout: '10m', preflight: { timeout: '5m' } }

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { ArmCallName } from '../../../simulation/arm/arm-calls.js'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { signal, theMachine } from '../../providers/machines-contract.js'
-import { CODES, type CodeRow } from '../../support/azure/error-codes.js'
-import { restartHere } from '../../support/azure/restart-here.js'
-import { jobFor, runner, steps, worldOf } from '../../support/azure/saga.js'
-import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'
+import type { ArmCallName } from '../../../simulation/arm/arm-calls.ts'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { signal, theMachine } from '../../providers/machines-contract.ts'
+import { CODES, type CodeRow } from '../../support/azure/error-codes.ts'
+import { restartHere } from '../../support/azure/restart-here.ts'
+import { jobFor, runner, steps, worldOf } from '../../support/azure/saga.ts'
+import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.ts'
 
 /** Runs the activities of a machine change in this process, without Temporal. */
-vi.mock('../../../src/workflows/steps.js', async () => {
-  const { stepHere } = await import('../../support/azure/saga.js')
+vi.mock('../../../src/workflows/steps.ts', async () => {
+  const { stepHere } = await import('../../support/azure/saga.ts')
   return { SLACK_SECONDS: 120, step: stepHere }
 })
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { ArmFault } from '../../../simulation/arm/arm-faults.js'
-import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
-import { GROUP } from '../../support/azure/stand-in.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import type { WorkerProcess } from '../../support/rollout/worker-process.js'
+import type { ArmFault } from '../../../simulation/arm/arm-faults.ts'
+import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.ts'
+import { GROUP } from '../../support/azure/stand-in.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import type { WorkerProcess } from '../../support/rollout/worker-process.ts'
 
 const DELAYS = { deallocateMs: 400, startMs: 400, updateMs: 300, diskMs: 200, bootMs: 100 }
 /**

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { ArmFault } from '../../../simulation/arm/arm-faults.js'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { GROUP } from '../../support/azure/stand-in.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import type { ArmFault } from '../../../simulation/arm/arm-faults.ts'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { GROUP } from '../../support/azure/stand-in.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const answer = (status: number, code: string, retryAfterSeconds?: number): ArmFault['effect'] => ({
   ...{ kind: 'answer', status, error: { code, message: `${code}, says the stand-in` } },

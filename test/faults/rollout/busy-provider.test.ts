@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { RequestHook } from '../../../simulation/cloud/cloud-requests.js'
-import type { FaultEffect } from '../../../simulation/cloud/faults.js'
-import { expectAsFound, found, isCordoned, nodeWrites, patchNode } from '../../support/rollout/batch-nodes.js'
-import { bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import type { RequestHook } from '../../../simulation/cloud/cloud-requests.ts'
+import type { FaultEffect } from '../../../simulation/cloud/faults.ts'
+import { expectAsFound, found, isCordoned, nodeWrites, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('a rollout whose provider is busy', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

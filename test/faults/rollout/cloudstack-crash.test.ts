@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { rollWithKills } from './roll-with-kills.js'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { rollWithKills } from './roll-with-kills.ts'
 
 /** The activities to interrupt, in order. `startMachine` is interrupted at each of its three CloudStack commands. */
 const STEPS = ['stopMachine', 'startMachine', 'startMachine', 'startMachine']

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { Effect } from '../../../simulation/cloudstack/faults.js'
-import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import type { Effect } from '../../../simulation/cloudstack/faults.ts'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const COMMANDS = [
   'stopVirtualMachine',

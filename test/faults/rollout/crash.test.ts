@@ -1,14 +1,14 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { TAKEOVER_SECONDS } from '../../../src/api/timing.js'
-import { type ProxiedRequest, pass } from '../../support/proxy.js'
-import { stepsOf } from '../../support/rollout/batch-history.js'
-import { untilEvent } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { WorkerProcess } from '../../support/rollout/worker-process.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+import { TAKEOVER_SECONDS } from '../../../src/api/timing.ts'
+import { type ProxiedRequest, pass } from '../../support/proxy.ts'
+import { stepsOf } from '../../support/rollout/batch-history.ts'
+import { untilEvent } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { WorkerProcess } from '../../support/rollout/worker-process.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`
 const LARGE = { worker: { offering: 'large' } }

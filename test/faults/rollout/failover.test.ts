@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { pausedRollout } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LARGE = { worker: { offering: 'large' } } as const
 

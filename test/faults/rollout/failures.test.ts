@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { type ProxiedRequest, pretend } from '../../support/proxy.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { type ProxiedRequest, pretend } from '../../support/proxy.ts'
 import {
   behindProxy,
   expectAsFound,
@@ -9,11 +9,11 @@ import {
   nodeWrites,
   patchNode,
   stopMachine,
-} from '../../support/rollout/batch-nodes.js'
-import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { atLookOfAct } from '../../support/rollout/drain-story.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { atLookOfAct } from '../../support/rollout/drain-story.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('a rollout that fails before it stops the next machine', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { Fault } from '../../../simulation/cloud/faults.js'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { FailureMark } from '../../../src/core/model/marks.js'
+import type { Fault } from '../../../simulation/cloud/faults.ts'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { FailureMark } from '../../../src/core/model/marks.ts'
 import {
   eventsOn,
   expectAsFound,
@@ -10,10 +10,10 @@ import {
   isReady,
   nodeWrites,
   untilEvent,
-} from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const CHANGE = { offering: 'large', rootDiskGiB: 80, affinityGroups: ['spread-b'] }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LARGE = { worker: { offering: 'large' } }
 const WITH_DISK = { worker: { offering: 'large', rootDiskGiB: 80 } }

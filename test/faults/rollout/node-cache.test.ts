@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { AuditRecord } from '../../support/kubernetes/audit.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import type { AuditRecord } from '../../support/kubernetes/audit.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('the API requests of a batch', {}, (bed) => {
   /** Rolls w-1, w-2 and w-3 one by one. Returns noderoll's API requests from the first cordon to the last uncordon. */

@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { batchesOf } from '../../support/rollout/batch-history.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { batchesOf } from '../../support/rollout/batch-history.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { pausedRollout } from '../../support/rollout/story-world.ts'
 
 const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`
 const LARGE = { worker: { offering: 'large' } } as const

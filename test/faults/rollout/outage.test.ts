@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { behindProxy, isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { behindProxy, isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout whose API server is unreachable', {}, (bed) => {
   /** Returns the current attempt number of an activity, or 0 if the activity is not pending. */

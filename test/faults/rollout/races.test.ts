@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { type ProxiedRequest, pass } from '../../support/proxy.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf, type RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { type ProxiedRequest, pass } from '../../support/proxy.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf, type RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LARGE = { worker: { offering: 'large' } }
 

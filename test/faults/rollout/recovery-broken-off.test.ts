@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { isCordoned, markAsLeft, stopMachine } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { isCordoned, markAsLeft, stopMachine } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('a recovery batch that fails before its first machine starts', {}, (bed) => {
   const NODES = '/api/v1/nodes'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.ts'
 import {
   cordon,
   isCordoned,
@@ -9,11 +9,11 @@ import {
   nodeWrites,
   patchNode,
   stopMachine,
-} from '../../support/rollout/batch-nodes.js'
-import { evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf, type Node } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf, type Node } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const DISRUPT = 'karpenter.sh/do-not-disrupt'
 

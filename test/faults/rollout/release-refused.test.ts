@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { answer, type ProxiedRequest } from '../../support/proxy.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
+import { answer, type ProxiedRequest } from '../../support/proxy.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { pausedRollout } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 const LARGE = { worker: { offering: 'large' } } as const

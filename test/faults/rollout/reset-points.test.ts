@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { outOfService, RESIZE, rollUntilOff, stops } from '../../rollout/temporal/scenes.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { sayEnd } from '../../support/open-change/ends.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { placeDatabase } from '../../support/rollout/tied-pods.js'
-import { resetBefore } from '../../support/temporal/reset.js'
+import { outOfService, RESIZE, rollUntilOff, stops } from '../../rollout/temporal/scenes.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { sayEnd } from '../../support/open-change/ends.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { placeDatabase } from '../../support/rollout/tied-pods.ts'
+import { resetBefore } from '../../support/temporal/reset.ts'
 
 describeRollout('a reset into the first node while a later one is off', {}, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { KillPoint } from '../../support/rollout/kill-point.js'
-import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { KillPoint } from '../../support/rollout/kill-point.ts'
+import type { RolloutBed } from '../../support/rollout/rollout-bed.ts'
 
 /** Runs a rollout, and kills one worker at each of these points. Returns the points that the rollout reached. */
 export async function rollWithKills(

@@ -1,3 +1,3 @@
-import { describeCrashes } from './scale-set-crash.js'
+import { describeCrashes } from './scale-set-crash.ts'
 
 describeCrashes({ how: 'with an additional instance', pool: {}, most: 6 })

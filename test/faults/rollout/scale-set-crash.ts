@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { rollWithKills } from './roll-with-kills.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { rollWithKills } from './roll-with-kills.ts'
 
 const STEPS = ['chooseNodes', 'addMachine', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
 const LIMITS = { machineTimeout: '120s', batchTimeout: '300s' }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { cancelSignal } from '../../../src/api/messages.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
+import { cancelSignal } from '../../../src/api/messages.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const STEPS = ['chooseNodes', 'addMachine', 'preflightBatch', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const ERROR = { code: 'AllocationFailed', message: 'Allocation failed. We do not have sufficient capacity.' }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { type CheckReport, checkCluster } from '../../../src/client/index.js'
-import { type Fixed, fixedCluster, linesOf } from './fixed-cluster.js'
+import { type CheckReport, checkCluster } from '../../../src/client/index.ts'
+import { type Fixed, fixedCluster, linesOf } from './fixed-cluster.ts'
 
 const THREE = { a: {}, b: {}, c: {} }
 const EKS = { labels: { 'eks.amazonaws.com/nodegroup': 'main' } }

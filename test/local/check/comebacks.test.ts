@@ -1,9 +1,9 @@
 // Each cluster has the workload `bad`, and healthy twins that look like it.
 import { channel } from 'node:diagnostics_channel'
 import { describe, expect, it, vi } from 'vitest'
-import { checkText } from '../../../src/cli/output/check-text.js'
-import { checkCluster } from '../../../src/client/index.js'
-import { type Fixed, type FixedApp, fixedCluster, linesOf, onlyOn } from './fixed-cluster.js'
+import { checkText } from '../../../src/cli/output/check-text.ts'
+import { checkCluster } from '../../../src/client/index.ts'
+import { type Fixed, type FixedApp, fixedCluster, linesOf, onlyOn } from './fixed-cluster.ts'
 
 const HOST = 'kubernetes.io/hostname'
 const THREE = { a: {}, b: {}, c: {} }

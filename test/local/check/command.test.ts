@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { type Fixed, fixedCluster } from './fixed-cluster.js'
+import { standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { type Fixed, fixedCluster } from './fixed-cluster.ts'
 
 const nodes = { a: {}, b: {}, c: {} }
 const BLOCKED = { nodes, apps: { web: { on: ['a', 'b'], minAvailable: 2 } } }

@@ -1,9 +1,9 @@
 // To renew the screen: npx vitest run test/local/check/move --update
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { checkText } from '../../../src/cli/output/check-text.js'
-import { type CheckOptions, checkCluster } from '../../../src/client/index.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { type Fixed, type FixedApp, type FixedNode, fixedCluster, linesOf, onlyOn } from './fixed-cluster.js'
+import { checkText } from '../../../src/cli/output/check-text.ts'
+import { type CheckOptions, checkCluster } from '../../../src/client/index.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { type Fixed, type FixedApp, type FixedNode, fixedCluster, linesOf, onlyOn } from './fixed-cluster.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
 const inPool = (pool: string, more: FixedNode = {}): FixedNode => ({

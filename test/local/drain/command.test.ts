@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises'
 import { expect, it } from 'vitest'
-import { networkVolume } from '../../support/operators/operator.js'
-import { expectAsFound, found, patchNode } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { networkVolume } from '../../support/operators/operator.ts'
+import { expectAsFound, found, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { addBarePod, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import {
   AT_ONCE,
   cordonedNodes,
@@ -11,8 +11,8 @@ import {
   nodesOf,
   startTwoPools,
   withEmptyDir,
-} from '../../support/rollout/drain-shell.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
+} from '../../support/rollout/drain-shell.ts'
+import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
 
 const CLAIM = '/api/v1/namespaces/default/persistentvolumeclaims/db'
 

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { waitUntil } from '../../support/wait.js'
+import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const SLOWLY = { timeoutMs: 180_000, everyMs: 200 }
 

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { expectAsFound, found, patchNode } from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { expectAsFound, found, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import {
   AT_ONCE,
   cordonedNodes,
@@ -11,11 +11,11 @@ import {
   drainShell,
   nodesOf,
   startTwoPools,
-} from '../../support/rollout/drain-shell.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { freePort } from '../../support/run/ports.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/drain-shell.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { freePort } from '../../support/run/ports.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) => {
   async function placeBlockedPod(): Promise<void> {

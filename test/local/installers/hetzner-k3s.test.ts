@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.js'
-import { HETZNER_K3S, startK3s } from '../../support/installers/k3s-on-hetzner.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.ts'
+import { HETZNER_K3S, startK3s } from '../../support/installers/k3s-on-hetzner.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('a cluster of hetzner-k3s', { judgesItself: true }, (bed) => {
   it('gets larger servers through their public addresses, and the old ones back', { timeout: 600_000 }, async () => {

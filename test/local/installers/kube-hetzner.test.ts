@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.js'
-import { KUBE_HETZNER, startK3s } from '../../support/installers/k3s-on-hetzner.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.ts'
+import { KUBE_HETZNER, startK3s } from '../../support/installers/k3s-on-hetzner.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('a cluster of kube-hetzner, with four sizes and a dedicated server', { judgesItself: true }, (bed) => {
   it('changes only the nodes of the edited size', { timeout: 600_000 }, async () => {

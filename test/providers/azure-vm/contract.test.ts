@@ -1,5 +1,5 @@
-import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'
-import { affinityContract, type GroupedMachinesUnderTest, machinesContract } from '../machines-contract.js'
+import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.ts'
+import { affinityContract, type GroupedMachinesUnderTest, machinesContract } from '../machines-contract.ts'
 
 async function underTest(): Promise<GroupedMachinesUnderTest> {
   const arm = await startArm()

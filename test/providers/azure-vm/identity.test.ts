@@ -1,8 +1,8 @@
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.js'
-import { theMachine } from '../machines-contract.js'
+import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.ts'
+import { theMachine } from '../machines-contract.ts'
 
 // The first part is effective only in a new process, because the Azure SDK keeps the first token endpoint that it uses.
 it('CKS-00 trusts the configured CA for Azure access tokens, and for Azure behind HTTPS_PROXY', async () => {

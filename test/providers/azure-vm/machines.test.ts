@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { matchMachines } from '../../../src/core/cluster/membership.js'
-import { azureOptions } from '../../../src/providers/azure/options.js'
-import { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
-import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'
-import { aNode } from '../../support/builders.js'
-import { ended, kindOf, signal, theMachine } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { matchMachines } from '../../../src/core/cluster/membership.ts'
+import { azureOptions } from '../../../src/providers/azure/options.ts'
+import { AzureVmMachines } from '../../../src/providers/azure-vm/machines.ts'
+import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.ts'
+import { aNode } from '../../support/builders.ts'
+import { ended, kindOf, signal, theMachine } from '../machines-contract.ts'
 
 describe('the Azure VM provider', () => {
   let arm: ArmCloud

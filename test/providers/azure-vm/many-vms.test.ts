@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { ArmRequest } from '../../../simulation/arm/arm-log.js'
-import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.js'
-import { signal } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { ArmRequest } from '../../../simulation/arm/arm-log.ts'
+import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.ts'
+import { signal } from '../machines-contract.ts'
 
 const NAMES = Array.from({ length: 60 }, (_, at) => `w-${at + 1}`)
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { challenge, MFA_LOGIN, tokenWith, useAzLogin } from '../../support/azure/az-login.js'
-import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { ended, signal } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { challenge, MFA_LOGIN, tokenWith, useAzLogin } from '../../support/azure/az-login.ts'
+import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { ended, signal } from '../machines-contract.ts'
 
 const NAMES_LOGIN = expect.stringContaining(`run: ${MFA_LOGIN}`)
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.js'
-import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
-import { jobFor, runner, worldOf } from '../../support/azure/saga.js'
-import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.js'
-import { kindOf, signal, theMachine } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.ts'
+import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.ts'
+import { jobFor, runner, worldOf } from '../../support/azure/saga.ts'
+import { addVm, machinesOn, startArm } from '../../support/azure/stand-in.ts'
+import { kindOf, signal, theMachine } from '../machines-contract.ts'
 
 const wants = { offerings: [], rootDiskGiB: null, affinityGroups: null }
 const answer = (status: number, retryAfterSeconds: number): ArmFaultEffect => ({

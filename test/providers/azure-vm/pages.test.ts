@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { ArmRequest } from '../../../simulation/arm/arm-log.js'
-import { addVm, machinesOn, SKUS, startArm } from '../../support/azure/stand-in.js'
-import { kindOf, signal } from '../machines-contract.js'
+import { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { ArmRequest } from '../../../simulation/arm/arm-log.ts'
+import { addVm, machinesOn, SKUS, startArm } from '../../support/azure/stand-in.ts'
+import { kindOf, signal } from '../machines-contract.ts'
 
 describe('a paginated list from Azure', () => {
   let arm: ArmCloud

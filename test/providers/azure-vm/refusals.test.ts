@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
-import type { ArmSku } from '../../../simulation/arm/arm-skus.js'
-import type { NewVm } from '../../../simulation/arm/new-vm.js'
-import type { MachineType } from '../../../src/core/model/machine.js'
-import type { MachineWants } from '../../../src/ports/machines.js'
-import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
-import { addVm, GROUP, machinesOn, REGION, SKUS, startArm } from '../../support/azure/stand-in.js'
-import { aChange } from '../../support/builders.js'
-import { ended, signal, theMachine } from '../machines-contract.js'
+import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.ts'
+import type { ArmSku } from '../../../simulation/arm/arm-skus.ts'
+import type { NewVm } from '../../../simulation/arm/new-vm.ts'
+import type { MachineType } from '../../../src/core/model/machine.ts'
+import type { MachineWants } from '../../../src/ports/machines.ts'
+import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.ts'
+import { addVm, GROUP, machinesOn, REGION, SKUS, startArm } from '../../support/azure/stand-in.ts'
+import { aChange } from '../../support/builders.ts'
+import { ended, signal, theMachine } from '../machines-contract.ts'
 
 let arm: ArmCloud
 let machines: AzureVmMachines

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { sayDifference } from '../../../src/core/model/difference.js'
-import { BOOTSTRAP_TAG, differencesFromModel } from '../../../src/providers/azure-vmss/behind.js'
-import type { Instance, ScaleSet } from '../../../src/providers/azure-vmss/schema.js'
-import { anInstance, aScaleSet } from './scale-set-builders.js'
+import { sayDifference } from '../../../src/core/model/difference.ts'
+import { BOOTSTRAP_TAG, differencesFromModel } from '../../../src/providers/azure-vmss/behind.ts'
+import type { Instance, ScaleSet } from '../../../src/providers/azure-vmss/schema.ts'
+import { anInstance, aScaleSet } from './scale-set-builders.ts'
 
 type Image = NonNullable<NonNullable<Instance['storageProfile']>['imageReference']>
 

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
-import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
-import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { aChange } from '../../support/builders.js'
-import { signal } from '../machines-contract.js'
+import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.ts'
+import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.ts'
+import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { aChange } from '../../support/builders.ts'
+import { signal } from '../machines-contract.ts'
 
 describe('the checks of scale sets before a rollout', () => {
   let arm: ArmCloud

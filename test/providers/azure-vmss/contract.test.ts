@@ -1,5 +1,5 @@
-import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { anyMachinesContract } from '../machines-contract.js'
+import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { anyMachinesContract } from '../machines-contract.ts'
 
 anyMachinesContract('azure-vmss', async () => {
   const arm = await startArm()

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { aChange } from '../../support/builders.js'
-import { ended, signal } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { aChange } from '../../support/builders.ts'
+import { ended, signal } from '../machines-contract.ts'
 
 describe('a Flexible scale set', () => {
   let arm: ArmCloud

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
-import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
-import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { ended, kindOf, signal } from '../machines-contract.js'
+import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.ts'
+import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.ts'
+import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { ended, kindOf, signal } from '../machines-contract.ts'
 
 const WORKERS = 'workers'
 

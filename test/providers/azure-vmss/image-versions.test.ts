@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { ArmImage } from '../../../simulation/arm/scale-sets/new-scale-set.js'
-import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { aChange } from '../../support/builders.js'
-import { signal } from '../machines-contract.js'
+import type { ArmImage } from '../../../simulation/arm/scale-sets/new-scale-set.ts'
+import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { aChange } from '../../support/builders.ts'
+import { signal } from '../machines-contract.ts'
 
 type ImageOf = (version: string, subscription: string) => object
 

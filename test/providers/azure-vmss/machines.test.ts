@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { matchMachines } from '../../../src/core/cluster/membership.js'
-import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
-import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { aNode } from '../../support/builders.js'
-import { signal, theMachine } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { matchMachines } from '../../../src/core/cluster/membership.ts'
+import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.ts'
+import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { aNode } from '../../support/builders.ts'
+import { signal, theMachine } from '../machines-contract.ts'
 
 describe('the machines of Azure scale sets', () => {
   let arm: ArmCloud

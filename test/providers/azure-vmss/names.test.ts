@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { matchMachines } from '../../../src/core/cluster/membership.js'
-import { toMachine } from '../../../src/providers/azure-vmss/machine.js'
-import { aNode } from '../../support/builders.js'
-import { anInstance, aScaleSet, scaleSetId } from './scale-set-builders.js'
+import { matchMachines } from '../../../src/core/cluster/membership.ts'
+import { toMachine } from '../../../src/providers/azure-vmss/machine.ts'
+import { aNode } from '../../support/builders.ts'
+import { anInstance, aScaleSet, scaleSetId } from './scale-set-builders.ts'
 
 const GROUP = { resourceGroup: 'rg-nodes' }
 

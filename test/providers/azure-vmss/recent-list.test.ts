@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
-import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { waitUntil } from '../../support/wait.js'
-import { signal } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.ts'
+import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { signal } from '../machines-contract.ts'
 
 describe('a recent list of the instances of a scale set', () => {
   let arm: ArmCloud

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { ComputeManagementClient } from '@azure/arm-compute'
 import { describe, expect, it } from 'vitest'
-import { toMachine } from '../../../src/providers/azure-vmss/machine.js'
+import { toMachine } from '../../../src/providers/azure-vmss/machine.ts'
 import {
   anyScaleSetAnswer,
   type Instance,
@@ -9,8 +9,8 @@ import {
   rollingUpgradeAnswer,
   type ScaleSet,
   scaleSetAnswer,
-} from '../../../src/providers/azure-vmss/schema.js'
-import { fields, recording } from '../../simulation/arm/recordings.js'
+} from '../../../src/providers/azure-vmss/schema.ts'
+import { fields, recording } from '../../simulation/arm/recordings.ts'
 
 const FILES = readdirSync(new URL('../../fixtures/azure', import.meta.url))
   .filter((name) => name.includes('vmss') && name.endsWith('.json'))

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { permissionsOfRole, usedPermissions } from '../../support/azure/permissions.js'
-import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { ended, signal } from '../machines-contract.js'
+import { permissionsOfRole, usedPermissions } from '../../support/azure/permissions.ts'
+import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { ended, signal } from '../machines-contract.ts'
 
 /** Azure requires these permissions on the resources that the model refers to. */
 const LINKED = [

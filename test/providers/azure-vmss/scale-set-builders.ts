@@ -1,4 +1,4 @@
-import type { Instance, ScaleSet } from '../../../src/providers/azure-vmss/schema.js'
+import type { Instance, ScaleSet } from '../../../src/providers/azure-vmss/schema.ts'
 
 const IMAGE = { publisher: 'Canonical', offer: 'ubuntu-24_04-lts', sku: 'server', version: '24.04.1' }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { scaleSetRefusals } from '../../../src/providers/azure-vmss/refusals.js'
-import type { ScaleSet } from '../../../src/providers/azure-vmss/schema.js'
-import { aScaleSet, scaleSetId } from './scale-set-builders.js'
+import { scaleSetRefusals } from '../../../src/providers/azure-vmss/refusals.ts'
+import type { ScaleSet } from '../../../src/providers/azure-vmss/schema.ts'
+import { aScaleSet, scaleSetId } from './scale-set-builders.ts'
 
 const CLUSTER_API = { 'sigs.k8s.io_cluster-api-provider-azure_cluster_prod': 'owned' }
 

@@ -2,8 +2,8 @@ import { mkdtemp, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
-import { azureEnvironment, readAzureEnvironment } from '../../../src/providers/azure/environment.js'
+import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.ts'
+import { azureEnvironment, readAzureEnvironment } from '../../../src/providers/azure/environment.ts'
 
 async function fileOf(text: string): Promise<string> {
   const file = join(await mkdtemp(join(tmpdir(), 'noderoll-ca-')), 'ca.pem')

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { asPortError, kindOfFailure, kindOfOutcome, secondsOf } from '../../../src/providers/azure/errors.js'
+import { asPortError, kindOfFailure, kindOfOutcome, secondsOf } from '../../../src/providers/azure/errors.ts'
 
 interface Recorded {
   readonly title: string

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { paceOf, QuietTimes } from '../../../src/providers/azure/pace.js'
-import { RateLimit } from '../../../src/providers/azure/rate-limit.js'
-import { signal } from '../machines-contract.js'
+import { paceOf, QuietTimes } from '../../../src/providers/azure/pace.ts'
+import { RateLimit } from '../../../src/providers/azure/rate-limit.ts'
+import { signal } from '../machines-contract.ts'
 
 describe('the request rate limit for Azure', () => {
   it('allows a burst of requests, then a fixed number per second', async () => {

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
-import { waitUntil } from '../../support/wait.js'
-import { kindOf, signal } from '../machines-contract.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { kindOf, signal } from '../machines-contract.ts'
 
 const HOUR_MS = 3_600_000
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Remembered } from '../../../src/providers/azure/remembered.js'
-import { signal } from '../machines-contract.js'
+import { Remembered } from '../../../src/providers/azure/remembered.ts'
+import { signal } from '../machines-contract.ts'
 
 describe('the cache for Azure data that rarely changes', () => {
   const failing = async () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { RateLimit } from '../../../src/providers/azure/rate-limit.js'
-import { SharedRead } from '../../../src/providers/azure/shared-read.js'
-import { waitUntil } from '../../support/wait.js'
-import { signal } from '../machines-contract.js'
+import { RateLimit } from '../../../src/providers/azure/rate-limit.ts'
+import { SharedRead } from '../../../src/providers/azure/shared-read.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { signal } from '../machines-contract.ts'
 
 const unlimited = () => new RateLimit(1_000, 1_000)
 

@@ -1,6 +1,6 @@
-import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
-import { startCloudStack } from '../../support/cloudstack/stand-in.js'
-import { affinityContract, type GroupedMachinesUnderTest, machinesContract } from '../machines-contract.js'
+import { uuidOf } from '../../../simulation/cloudstack/bodies.ts'
+import { startCloudStack } from '../../support/cloudstack/stand-in.ts'
+import { affinityContract, type GroupedMachinesUnderTest, machinesContract } from '../machines-contract.ts'
 
 const GROUPS = [
   { name: 'rack-a', explicitDedication: false },

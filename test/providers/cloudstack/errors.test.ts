@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { errorOf, stateOfJob } from '../../../src/providers/cloudstack/errors.js'
+import { errorOf, stateOfJob } from '../../../src/providers/cloudstack/errors.ts'
 
 it.each([
   ['a concurrent operation', 530, 4300, 'conflict', 'notYet'],

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { startCloudStack } from '../../support/cloudstack/stand-in.js'
-import { patient } from '../../support/kubernetes/bed.js'
+import { startCloudStack } from '../../support/cloudstack/stand-in.ts'
+import { patient } from '../../support/kubernetes/bed.ts'
 
 it('B27 reads all pages of a cluster with 600 VMs, and tolerates Alert while the last VM is down', async () => {
   const { cloud, cloudStack, machines } = await startCloudStack()

@@ -1,13 +1,13 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
-import type { OfferingDetails } from '../../../simulation/cloudstack/offerings.js'
-import { membership } from '../../../src/core/cluster/membership.js'
-import { expectedVoters } from '../../../src/core/cluster/quorum.js'
-import type { MachineWants } from '../../../src/ports/machines.js'
-import { typeOf } from '../../../src/providers/cloudstack/machine.js'
-import { aChange, aNode, withNeed } from '../../support/builders.js'
-import { startCloudStack } from '../../support/cloudstack/stand-in.js'
-import { ended, signal, theMachine } from '../machines-contract.js'
+import { uuidOf } from '../../../simulation/cloudstack/bodies.ts'
+import type { OfferingDetails } from '../../../simulation/cloudstack/offerings.ts'
+import { membership } from '../../../src/core/cluster/membership.ts'
+import { expectedVoters } from '../../../src/core/cluster/quorum.ts'
+import type { MachineWants } from '../../../src/ports/machines.ts'
+import { typeOf } from '../../../src/providers/cloudstack/machine.ts'
+import { aChange, aNode, withNeed } from '../../support/builders.ts'
+import { startCloudStack } from '../../support/cloudstack/stand-in.ts'
+import { ended, signal, theMachine } from '../machines-contract.ts'
 
 const OFFERINGS = ['small', 'large', 'huge'].map((name) => ({ name, cpu: 2, memoryMiB: 4096 }))
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { recognizeCloudStack } from '../../../src/providers/cloudstack/recognize.js'
-import { aNode } from '../../support/builders.js'
-import { signal } from '../machines-contract.js'
+import { recognizeCloudStack } from '../../../src/providers/cloudstack/recognize.ts'
+import { aNode } from '../../support/builders.ts'
+import { signal } from '../machines-contract.ts'
 
 afterEach(() => vi.unstubAllEnvs())
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { z } from 'zod'
-import { contentOf } from '../../../src/providers/cloudstack/client.js'
-import { stateOfJob } from '../../../src/providers/cloudstack/errors.js'
+import { contentOf } from '../../../src/providers/cloudstack/client.ts'
+import { stateOfJob } from '../../../src/providers/cloudstack/errors.ts'
 import {
   clusterAnswer,
   diskOfferingAnswer,
@@ -13,8 +13,8 @@ import {
   submittedAnswer,
   vmAnswer,
   volumeAnswer,
-} from '../../../src/providers/cloudstack/schema.js'
-import { startCloudStack } from '../../support/cloudstack/stand-in.js'
+} from '../../../src/providers/cloudstack/schema.ts'
+import { startCloudStack } from '../../support/cloudstack/stand-in.ts'
 
 const FOLDER = new URL('../../fixtures/cloudstack/', import.meta.url)
 const read = (path: string) => readFileSync(new URL(path, FOLDER), 'utf8')

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../../src/core/model/machine.js'
-import type { MachineWants } from '../../../src/ports/machines.js'
-import type { Catalog } from '../../../src/providers/cloudstack/catalog.js'
-import { clusterRefusals, refusalsOf, togetherOf } from '../../../src/providers/cloudstack/refusals.js'
-import { aChange, aMachine } from '../../support/builders.js'
+import type { Machine } from '../../../src/core/model/machine.ts'
+import type { MachineWants } from '../../../src/ports/machines.ts'
+import type { Catalog } from '../../../src/providers/cloudstack/catalog.ts'
+import { clusterRefusals, refusalsOf, togetherOf } from '../../../src/providers/cloudstack/refusals.ts'
+import { aChange, aMachine } from '../../support/builders.ts'
 
 const CATALOG: Pick<Catalog, 'offerings' | 'groups'> = {
   offerings: [

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { signatureProblem } from '../../../simulation/cloudstack/signature-check.js'
-import { signatureOf } from '../../../src/providers/cloudstack/client.js'
+import { signatureProblem } from '../../../simulation/cloudstack/signature-check.ts'
+import { signatureOf } from '../../../src/providers/cloudstack/client.ts'
 
 interface Vector {
   readonly source: string

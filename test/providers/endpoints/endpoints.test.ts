@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Endpoint } from '../../../src/core/access/endpoints.js'
-import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.js'
-import { read } from '../../../src/spec/read.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
-import { namedEndpoints } from '../../../src/worker/named-endpoints.js'
-import { deadline } from '../../support/deadline.js'
-import { type Receiver, startReceiver } from '../../support/endpoints/receiver.js'
+import type { Endpoint } from '../../../src/core/access/endpoints.ts'
+import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.ts'
+import { read } from '../../../src/spec/read.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
+import { namedEndpoints } from '../../../src/worker/named-endpoints.ts'
+import { deadline } from '../../support/deadline.ts'
+import { type Receiver, startReceiver } from '../../support/endpoints/receiver.ts'
 
 const MESSAGE = { id: 'call-1', type: 'node.beforeDrain', data: { node: 'wörker' } }
 

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import type { ControlPlanePod } from '../../../src/ports/cluster.js'
-import { PortError } from '../../../src/ports/errors.js'
-import { addressesOf, apiServerUrl, clientUrl, metricsUrl, type Pods } from '../../../src/providers/etcd/addresses.js'
-import { openEtcd } from '../../../src/providers/etcd/control-planes.js'
-import { controlPlanePod } from '../../../src/providers/kubernetes/control-plane.js'
-import { deadline } from '../../support/deadline.js'
-import { clusterWith } from '../../support/kubernetes/static-pods.js'
+import type { ControlPlanePod } from '../../../src/ports/cluster.ts'
+import { PortError } from '../../../src/ports/errors.ts'
+import { addressesOf, apiServerUrl, clientUrl, metricsUrl, type Pods } from '../../../src/providers/etcd/addresses.ts'
+import { openEtcd } from '../../../src/providers/etcd/control-planes.ts'
+import { controlPlanePod } from '../../../src/providers/kubernetes/control-plane.ts'
+import { deadline } from '../../support/deadline.ts'
+import { clusterWith } from '../../support/kubernetes/static-pods.ts'
 
 const QUIET = deadline()
 const CLIENTS = { 'kubeadm.kubernetes.io/etcd.advertise-client-urls': 'https://10.0.0.1:2379' }

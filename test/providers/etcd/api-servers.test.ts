@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { type EtcdCluster, openEtcdApiServer } from '../../../src/providers/etcd/control-planes.js'
-import { aNode } from '../../support/builders.js'
-import { deadline } from '../../support/deadline.js'
-import { standIn } from '../../support/kubernetes/stand-in.js'
-import { apiServerPod, clusterWith } from '../../support/kubernetes/static-pods.js'
+import { type EtcdCluster, openEtcdApiServer } from '../../../src/providers/etcd/control-planes.ts'
+import { aNode } from '../../support/builders.ts'
+import { deadline } from '../../support/deadline.ts'
+import { standIn } from '../../support/kubernetes/stand-in.ts'
+import { apiServerPod, clusterWith } from '../../support/kubernetes/static-pods.ts'
 
 const LOCAL = '--etcd-servers=https://127.0.0.1:2379'
 

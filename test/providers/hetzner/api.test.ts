@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { Refusal } from '../../../simulation/hetzner/errors.js'
-import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
-import { LocalServer, sendJson } from '../../../simulation/local-server.js'
-import { startOneServer } from '../../support/hetzner/one-server.js'
+import { Refusal } from '../../../simulation/hetzner/errors.ts'
+import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.ts'
+import { LocalServer, sendJson } from '../../../simulation/local-server.ts'
+import { startOneServer } from '../../support/hetzner/one-server.ts'
 
 const failure = (kind: string, text: string) => ({ kind, message: expect.stringContaining(text) })
 

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
-import { Refusal } from '../../../simulation/hetzner/errors.js'
-import type { ProgramChange } from '../../../src/ports/program.js'
-import { type OneServer, startOneServer } from '../../support/hetzner/one-server.js'
+import { Refusal } from '../../../simulation/hetzner/errors.ts'
+import type { ProgramChange } from '../../../src/ports/program.ts'
+import { type OneServer, startOneServer } from '../../support/hetzner/one-server.ts'
 
 type Arrange = (bed: OneServer) => unknown
 

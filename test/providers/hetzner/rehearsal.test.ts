@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { Rehearsal } from '../../../src/local/rehearsal/rehearsal.js'
-import { Driver } from '../../../src/providers/program/driver.js'
-import { deadline } from '../../support/deadline.js'
-import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
-import { rehearse } from '../../support/platforms/journeys.js'
+import { Rehearsal } from '../../../src/local/rehearsal/rehearsal.ts'
+import { Driver } from '../../../src/providers/program/driver.ts'
+import { deadline } from '../../support/deadline.ts'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.ts'
+import { rehearse } from '../../support/platforms/journeys.ts'
 
 it('passes the rehearsal, although the booting guest misses a shutdown', { timeout: 120_000 }, async () => {
   const platform = await startHetzner()

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
-import type { ProgramAnswer } from '../../../src/ports/program.js'
-import { type OneServer, startOneServer } from '../../support/hetzner/one-server.js'
+import type { ProgramAnswer } from '../../../src/ports/program.ts'
+import { type OneServer, startOneServer } from '../../support/hetzner/one-server.ts'
 
 const TO_LARGE = { change: { offering: 'cx33' } }
 

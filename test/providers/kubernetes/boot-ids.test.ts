@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { withProvenBootIds } from '../../../src/providers/kubernetes/nodes/boot-ids.js'
-import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
+import { withProvenBootIds } from '../../../src/providers/kubernetes/nodes/boot-ids.ts'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
 
 const UUID = '0d4a4861-94e6-4a44-a69f-78d4ca94b717'
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { type Answer, statusIn } from '../../../src/providers/kubernetes/client/call.js'
-import { answerError, failureOf, noAnswerError } from '../../../src/providers/kubernetes/client/errors.js'
-import { evictionAnswer } from '../../../src/providers/kubernetes/pods/eviction.js'
-import { aPod } from '../../support/builders.js'
-import { portError } from '../../support/kubernetes/bed.js'
+import { type Answer, statusIn } from '../../../src/providers/kubernetes/client/call.ts'
+import { answerError, failureOf, noAnswerError } from '../../../src/providers/kubernetes/client/errors.ts'
+import { evictionAnswer } from '../../../src/providers/kubernetes/pods/eviction.ts'
+import { aPod } from '../../support/builders.ts'
+import { portError } from '../../support/kubernetes/bed.ts'
 
 function answer(code: number, body: unknown, retryAfterSeconds: number | null = null): Answer {
   const text = typeof body === 'string' ? body : JSON.stringify(body)

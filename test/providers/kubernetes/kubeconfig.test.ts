@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
-import type { KubernetesAccess } from '../../../src/core/model/spec.js'
-import { loadKubeConfig } from '../../../src/providers/kubernetes/kubeconfig/kubeconfig.js'
-import { portError } from '../../support/kubernetes/bed.js'
+import type { KubernetesAccess } from '../../../src/core/model/spec.ts'
+import { loadKubeConfig } from '../../../src/providers/kubernetes/kubeconfig/kubeconfig.ts'
+import { portError } from '../../support/kubernetes/bed.ts'
 
 const ENVIRONMENT = ['KUBECONFIG', 'HOME', 'KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT']
 const saved = Object.fromEntries(ENVIRONMENT.map((name) => [name, process.env[name]]))

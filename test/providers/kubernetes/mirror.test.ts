@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/model/pods.js'
-import type { Kept } from '../../../src/ports/watching.js'
-import { addNode, addPod, Bed, PODS, patient, portError } from '../../support/kubernetes/bed.js'
-import { answer, blackHole } from '../../support/proxy.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PodRecord } from '../../../src/core/model/pods.ts'
+import type { Kept } from '../../../src/ports/watching.ts'
+import { addNode, addPod, Bed, PODS, patient, portError } from '../../support/kubernetes/bed.ts'
+import { answer, blackHole } from '../../support/proxy.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let bed: Bed
 let kept: Kept<PodRecord> | undefined

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { NodeCacheContent } from '../../../src/providers/kubernetes/nodes/node-cache-content.js'
-import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
+import { NodeCacheContent } from '../../../src/providers/kubernetes/nodes/node-cache-content.ts'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
 
 const slim = (name: string, version: number, bootID = `boot-of-${name}`) =>
   readNode({ metadata: { name, resourceVersion: String(version) }, status: { nodeInfo: { bootID } } })

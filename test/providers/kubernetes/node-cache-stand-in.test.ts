@@ -3,12 +3,12 @@ import type { ServerResponse } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
-import { RECENT_SECONDS } from '../../../src/ports/cluster.js'
-import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
-import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { NODES, patient } from '../../support/kubernetes/bed.js'
-import { json, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
-import { waitUntil } from '../../support/wait.js'
+import { RECENT_SECONDS } from '../../../src/ports/cluster.ts'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
+import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { NODES, patient } from '../../support/kubernetes/bed.ts'
+import { json, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 afterEach(() => vi.useRealTimers())
 

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { RECENT_SECONDS } from '../../../src/ports/cluster.js'
-import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { deadline } from '../../support/deadline.js'
-import { addNode, addSettledNode, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.js'
-import { answer, blackHole, type ProxiedRequest, pass } from '../../support/proxy.js'
-import { waitUntil } from '../../support/wait.js'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { RECENT_SECONDS } from '../../../src/ports/cluster.ts'
+import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { deadline } from '../../support/deadline.ts'
+import { addNode, addSettledNode, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.ts'
+import { answer, blackHole, type ProxiedRequest, pass } from '../../support/proxy.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let bed: Bed
 let cluster: KubernetesCluster

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { NO_MARKS } from '../../../src/core/model/marks.js'
-import { kibibytes, readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
-import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { NO_MARKS } from '../../../src/core/model/marks.ts'
+import { kibibytes, readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
+import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.ts'
 
 const DIGITAL_OCEAN = { controlPlane: false, ephemeralStorageKiB: 82_533_764 }
 

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { attemptAnnotation, clearMarksChange, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { AttemptMark } from '../../../src/core/model/marks.js'
-import { NO_MARKS } from '../../../src/core/model/marks.js'
+import { attemptAnnotation, clearMarksChange, MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { AttemptMark } from '../../../src/core/model/marks.ts'
+import { NO_MARKS } from '../../../src/core/model/marks.ts'
 import {
   EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE,
   type NodeChange,
   type NodeRecord,
-} from '../../../src/core/model/node.js'
-import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { addNode, addSettledNode, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.js'
-import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
-import { loseAnswer, pass, pretend } from '../../support/proxy.js'
+} from '../../../src/core/model/node.ts'
+import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { addNode, addSettledNode, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.ts'
+import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.ts'
+import { loseAnswer, pass, pretend } from '../../support/proxy.ts'
 
 let bed: Bed
 let cluster: KubernetesCluster

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
+import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.ts'
 
 const record = (fields: object) => podRecord(readPod({ metadata: { name: 'web' }, ...fields }), 0)
 const wants = (cpu: string) => ({ resources: { requests: { cpu } } })

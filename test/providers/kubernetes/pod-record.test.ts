@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/model/pods.js'
-import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
-import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
+import type { PodRecord } from '../../../src/core/model/pods.ts'
+import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.ts'
+import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.ts'
 
 const NOW = Date.parse('2022-01-27T14:45:00Z')
 

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import type { PodRecord } from '../../../src/core/model/pods.js'
-import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { addBudget, addNode, addPod, Bed, BUDGETS, PODS, patient, portError } from '../../support/kubernetes/bed.js'
-import { answer, loseAnswer, type Verdict } from '../../support/proxy.js'
-import { waitUntil } from '../../support/wait.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import type { PodRecord } from '../../../src/core/model/pods.ts'
+import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { addBudget, addNode, addPod, Bed, BUDGETS, PODS, patient, portError } from '../../support/kubernetes/bed.ts'
+import { answer, loseAnswer, type Verdict } from '../../support/proxy.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let bed: Bed
 let cluster: KubernetesCluster

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { EMPTY_RECORD } from '../../../src/core/model/record.js'
-import type { AuditRecord } from '../../support/kubernetes/audit.js'
-import { addNode, addPod, Bed, patchNow, patient, portError, rbacDocuments } from '../../support/kubernetes/bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { EMPTY_RECORD } from '../../../src/core/model/record.ts'
+import type { AuditRecord } from '../../support/kubernetes/audit.ts'
+import { addNode, addPod, Bed, patchNow, patient, portError, rbacDocuments } from '../../support/kubernetes/bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let bed: Bed
 

@@ -8,10 +8,10 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
-import { deadline } from '../../support/deadline.js'
-import { selfSigned } from '../../support/kubernetes/certificates.js'
-import { type KubeconfigParts, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
+import { deadline } from '../../support/deadline.ts'
+import { selfSigned } from '../../support/kubernetes/certificates.ts'
+import { type KubeconfigParts, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.ts'
 
 const VERSION = { doing: 'read the version', path: '/version' }
 

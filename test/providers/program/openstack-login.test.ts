@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
-import { jsonBody, LocalServer, sendJson } from '../../../simulation/local-server.js'
-import { Driver } from '../../../src/providers/program/driver.js'
-import { deadline } from '../../support/deadline.js'
-import { CREDENTIAL, loginAt, OPENSTACK_DRIVER } from '../../support/openstack/example-driver.js'
+import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.ts'
+import { jsonBody, LocalServer, sendJson } from '../../../simulation/local-server.ts'
+import { Driver } from '../../../src/providers/program/driver.ts'
+import { deadline } from '../../support/deadline.ts'
+import { CREDENTIAL, loginAt, OPENSTACK_DRIVER } from '../../support/openstack/example-driver.ts'
 
 const UNTRUSTED = new CertificateAuthority('unknown').issue('keystone', ['127.0.0.1'])
 

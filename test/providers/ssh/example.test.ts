@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { sshOptions } from '../../../src/providers/ssh/options.js'
-import { Release } from '../../../src/providers/ssh/release.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { sshOptions } from '../../../src/providers/ssh/options.ts'
+import { Release } from '../../../src/providers/ssh/release.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const EXAMPLE = join(import.meta.dirname, '../../../examples/ktrw')
 const HOST = { name: 'node-1', address: '10.0.0.1', port: 22, user: 'root', variables: {} }

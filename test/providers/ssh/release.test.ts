@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { Release } from '../../../src/providers/ssh/release.js'
+import { Release } from '../../../src/providers/ssh/release.ts'
 
 const HOST = {
   name: 'w-1',

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { filledIn } from '../../../src/providers/ssh/ansible/template.js'
-import { commandFor } from '../../../src/providers/ssh/shell.js'
+import { filledIn } from '../../../src/providers/ssh/ansible/template.ts'
+import { commandFor } from '../../../src/providers/ssh/shell.ts'
 
 const TEXT = `/readyz?verbose&a=b; it's  "$HOME" $& \`echo\` \\ *\nå`
 const HOST = { name: 'w-1', variables: { text: TEXT, outer: '{{ inner }}', inner: '{{ a | b }}', own: '{{ own }}' } }

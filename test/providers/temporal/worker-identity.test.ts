@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { placeIn, workerIdentity } from '../../../src/providers/temporal/executions.js'
+import { placeIn, workerIdentity } from '../../../src/providers/temporal/executions.ts'
 
 it.each([
   ['outside of Kubernetes', null],

@@ -1,13 +1,13 @@
 // These tests need no build of the simulator. test/real/vsphere has those that change VMs.
 import { writeFile } from 'node:fs/promises'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { parseAll, textAt } from '../../../src/drivers/xml.js'
-import type { Verb } from '../../../src/ports/program.js'
-import { Driver } from '../../../src/providers/program/driver.js'
-import { deadline } from '../../support/deadline.js'
-import type { ProxiedResponse } from '../../support/http-messages.js'
-import { type GovcVariables, PASSWORD, startFront, USER } from '../../support/vsphere/front.js'
-import { NONPERSISTENT, type Properties, RUNNING_VM, XSI } from '../../support/vsphere/vm-properties.js'
+import { parseAll, textAt } from '../../../src/drivers/xml.ts'
+import type { Verb } from '../../../src/ports/program.ts'
+import { Driver } from '../../../src/providers/program/driver.ts'
+import { deadline } from '../../support/deadline.ts'
+import type { ProxiedResponse } from '../../support/http-messages.ts'
+import { type GovcVariables, PASSWORD, startFront, USER } from '../../support/vsphere/front.ts'
+import { NONPERSISTENT, type Properties, RUNNING_VM, XSI } from '../../support/vsphere/vm-properties.ts'
 
 function soap(status: number, xml: string, headers = {}): ProxiedResponse {
   const body = `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/" ${XSI}>\n<s:Body>\n${xml}</s:Body></s:Envelope>`

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
 import { findGo } from '../../../scripts/programs/go.mjs'
-import { startCloudStack } from '../../support/cloudstack/stand-in.js'
+import { startCloudStack } from '../../support/cloudstack/stand-in.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const CS = '5.2.0'

@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { ControlPlane as Plane } from '../../../src/ports/etcd.js'
-import { openEtcdApiServer } from '../../../src/providers/etcd/control-planes.js'
-import { deadline } from '../../support/deadline.js'
-import { selfSigned } from '../../support/kubernetes/certificates.js'
-import { type ControlPlane, startControlPlane } from '../../support/kubernetes/control-plane.js'
-import { clusterWith } from '../../support/kubernetes/static-pods.js'
-import { freePort } from '../../support/run/ports.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ControlPlane as Plane } from '../../../src/ports/etcd.ts'
+import { openEtcdApiServer } from '../../../src/providers/etcd/control-planes.ts'
+import { deadline } from '../../support/deadline.ts'
+import { selfSigned } from '../../support/kubernetes/certificates.ts'
+import { type ControlPlane, startControlPlane } from '../../support/kubernetes/control-plane.ts'
+import { clusterWith } from '../../support/kubernetes/static-pods.ts'
+import { freePort } from '../../support/run/ports.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const QUIET = deadline()
 

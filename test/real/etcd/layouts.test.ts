@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest'
-import type { ControlPlane } from '../../../src/ports/etcd.js'
-import { openEtcd, openEtcdApiServer, openEtcdMetrics } from '../../../src/providers/etcd/control-planes.js'
-import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
-import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { deadline } from '../../support/deadline.js'
-import { type ControlPlaneOptions, startControlPlane } from '../../support/kubernetes/control-plane.js'
-import { apiServerPod } from '../../support/kubernetes/static-pods.js'
-import { freePort } from '../../support/run/ports.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ControlPlane } from '../../../src/ports/etcd.ts'
+import { openEtcd, openEtcdApiServer, openEtcdMetrics } from '../../../src/providers/etcd/control-planes.ts'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
+import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { deadline } from '../../support/deadline.ts'
+import { type ControlPlaneOptions, startControlPlane } from '../../support/kubernetes/control-plane.ts'
+import { apiServerPod } from '../../support/kubernetes/static-pods.ts'
+import { freePort } from '../../support/run/ports.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 // rollout.test.ts rolls the layout of kubeadm. views.test.ts rolls API servers that refuse anonymous requests.
 

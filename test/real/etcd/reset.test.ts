@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
-import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.js'
-import { beginAndKill, endAfterHandOver, handedOver } from '../../compatibility/upgrade-bed.js'
-import { outOfService, RESIZE, rollUntilOff, stops } from '../../rollout/temporal/scenes.js'
-import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.js'
-import { sayEnd } from '../../support/open-change/ends.js'
-import { RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { resetBefore } from '../../support/temporal/reset.js'
+import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.ts'
+import { beginAndKill, endAfterHandOver, handedOver } from '../../compatibility/upgrade-bed.ts'
+import { outOfService, RESIZE, rollUntilOff, stops } from '../../rollout/temporal/scenes.ts'
+import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.ts'
+import { sayEnd } from '../../support/open-change/ends.ts'
+import { RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { resetBefore } from '../../support/temporal/reset.ts'
 
 const CONTROL = {
   ...RESIZE,

@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isLeading, makeLead, RealLearner, WritingClient } from '../../support/kubernetes/real-etcd.js'
-import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.js'
-import { eventsOn, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isLeading, makeLead, RealLearner, WritingClient } from '../../support/kubernetes/real-etcd.ts'
+import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.ts'
+import { eventsOn, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 /** Machines stay off for half a second, so that a client can write to the cluster during this time. */
 const DELAYS = { stopMs: 500, startMs: 500, bootMs: 500 }

@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { PeerNetwork } from '../../support/kubernetes/peer-network.js'
-import { makeLead, writeEntries } from '../../support/kubernetes/real-etcd.js'
-import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.js'
-import { nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { PeerNetwork } from '../../support/kubernetes/peer-network.ts'
+import { makeLead, writeEntries } from '../../support/kubernetes/real-etcd.ts'
+import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.ts'
+import { nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let network: PeerNetwork
 let kube: StackedControlPlane

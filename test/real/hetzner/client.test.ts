@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
-import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.ts'
 
 const CLIENT = fileURLToPath(new URL('client.py', import.meta.url))
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
-import { resizeAndUndo } from '../../support/platforms/journeys.js'
-import { startControlNodesOn } from '../../support/platforms/nodes-on-platform.js'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.ts'
+import { resizeAndUndo } from '../../support/platforms/journeys.ts'
+import { startControlNodesOn } from '../../support/platforms/nodes-on-platform.ts'
 
 it('leads three control nodes from init through a resize to an undo', { timeout: 900_000 }, async () => {
   const platform = await startHetzner()

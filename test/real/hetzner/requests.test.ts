@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { outputOf } from '../../support/archive/unpacked-archive.js'
-import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
-import { startControlNodesOn } from '../../support/platforms/nodes-on-platform.js'
-import { commandsFor } from '../../support/rollout/run-commands.js'
+import { outputOf } from '../../support/archive/unpacked-archive.ts'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.ts'
+import { startControlNodesOn } from '../../support/platforms/nodes-on-platform.ts'
+import { commandsFor } from '../../support/rollout/run-commands.ts'
 
 it('resizes a control node in real time, and prints its requests', { timeout: 900_000 }, async () => {
   const platform = await startHetzner()

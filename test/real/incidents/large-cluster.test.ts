@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { Incidents, RESIZE } from '../../support/rollout/incidents.js'
-import { waitUntil } from '../../support/wait.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { Incidents, RESIZE } from '../../support/rollout/incidents.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const NODES = 250
 const APPS = ['a', 'b', 'c']

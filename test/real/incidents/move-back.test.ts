@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { networkVolume } from '../../support/operators/operator.js'
-import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { hardSpread, Incidents, RESIZE } from '../../support/rollout/incidents.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { networkVolume } from '../../support/operators/operator.ts'
+import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { hardSpread, Incidents, RESIZE } from '../../support/rollout/incidents.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { sayEnd } from '../../support/open-change/ends.js'
-import { networkVolume } from '../../support/operators/operator.js'
-import { podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { Incidents, RESIZE } from '../../support/rollout/incidents.js'
-import { variants } from '../../support/run/variants.js'
-import { waitUntil } from '../../support/wait.js'
+import { sayEnd } from '../../support/open-change/ends.ts'
+import { networkVolume } from '../../support/operators/operator.ts'
+import { podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { Incidents, RESIZE } from '../../support/rollout/incidents.ts'
+import { variants } from '../../support/run/variants.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('pods that share a disk', { judgesItself: true }, (bed) => {
   const scene = new Incidents(bed)

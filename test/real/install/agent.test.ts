@@ -6,12 +6,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { run } from '../../../scripts/cache.mjs'
 import { ensureHelm } from '../../../scripts/programs/helm.mjs'
-import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'
-import { Agents, noticeSettings } from '../../support/notices/agents.js'
-import { NoticeBed, VM } from '../../support/notices/notice-bed.js'
-import { PODS, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { KubeApi, type KubeObject } from '../../../simulation/kube-api.ts'
+import { Agents, noticeSettings } from '../../support/notices/agents.ts'
+import { NoticeBed, VM } from '../../support/notices/notice-bed.ts'
+import { PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const CHART = fileURLToPath(new URL('../../../deploy', import.meta.url))
 const ENABLED = ['--set', 'agent.enabled=true,agent.metadataUrl=http://127.0.0.1:1,notices.cluster=prod']

@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from 'vitest'
 import { parse, parseAllDocuments, stringify } from 'yaml'
 import valuesSchema from '../../../deploy/values.schema.json' with { type: 'json' }
 import { ensureHelm } from '../../../scripts/programs/helm.mjs'
-import { accessFile } from '../../../src/worker/access-file.js'
+import { accessFile } from '../../../src/worker/access-file.ts'
 
 const DEPLOY = fileURLToPath(new URL('../../../deploy', import.meta.url))
 const PAGES = ['chart', 'reference/chart'].map((name) => readFileSync(`${DEPLOY}/../docs/${name}.md`, 'utf8')).join('')

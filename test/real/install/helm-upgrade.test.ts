@@ -1,7 +1,7 @@
 import { beforeAll, it } from 'vitest'
-import { ensureHelms } from '../../support/chart/installation.js'
-import { expectRecordsToSurvive } from '../../support/chart/life-cycle.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { ensureHelms } from '../../support/chart/installation.ts'
+import { expectRecordsToSurvive } from '../../support/chart/life-cycle.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 // The first run builds Helm.
 beforeAll(ensureHelms, 1_200_000)

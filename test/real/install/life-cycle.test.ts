@@ -1,10 +1,10 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.js'
-import { ArgoCd } from '../../support/chart/argo-cd.js'
-import { ensureHelms, Installation, STORED } from '../../support/chart/installation.js'
-import { expectRecordsToSurvive } from '../../support/chart/life-cycle.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { isInHistory, LAST_RELEASE } from '../../compatibility/releases.ts'
+import { ArgoCd } from '../../support/chart/argo-cd.ts'
+import { ensureHelms, Installation, STORED } from '../../support/chart/installation.ts'
+import { expectRecordsToSurvive } from '../../support/chart/life-cycle.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 // The first run builds Helm.
 beforeAll(ensureHelms, 1_200_000)

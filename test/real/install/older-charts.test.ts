@@ -1,9 +1,9 @@
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { ArgoCd } from '../../support/chart/argo-cd.js'
-import { ensureHelms, Installation, STORED } from '../../support/chart/installation.js'
-import { expectRecordsToSurvive } from '../../support/chart/life-cycle.js'
-import { deleteRecords } from '../../support/kubernetes/clean.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { ArgoCd } from '../../support/chart/argo-cd.ts'
+import { ensureHelms, Installation, STORED } from '../../support/chart/installation.ts'
+import { expectRecordsToSurvive } from '../../support/chart/life-cycle.ts'
+import { deleteRecords } from '../../support/kubernetes/clean.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 // The first run builds Helm.
 beforeAll(ensureHelms, 1_200_000)

@@ -2,21 +2,21 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { judgeCluster, startJudge } from '../../../bench/check/judge.js'
-import { BUDGETS, PODS } from '../../../bench/check/objects.js'
+import { judgeCluster, startJudge } from '../../../bench/check/judge.ts'
+import { BUDGETS, PODS } from '../../../bench/check/objects.ts'
 import {
   type RandomApp,
   type RandomCluster,
   type RandomNode,
   randomCluster,
-} from '../../../bench/check/random-cluster.js'
-import { SteppedCluster } from '../../../bench/check/stepped-cluster.js'
-import { type CheckReport, checkCluster } from '../../../src/client/index.js'
-import type { ControlPlane } from '../../support/kubernetes/control-plane.js'
-import { kubeconfigText } from '../../support/kubernetes/kubeconfig.js'
-import { READER } from '../../support/kubernetes/with-reader.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../../bench/check/random-cluster.ts'
+import { SteppedCluster } from '../../../bench/check/stepped-cluster.ts'
+import { type CheckReport, checkCluster } from '../../../src/client/index.ts'
+import type { ControlPlane } from '../../support/kubernetes/control-plane.ts'
+import { kubeconfigText } from '../../support/kubernetes/kubeconfig.ts'
+import { READER } from '../../support/kubernetes/with-reader.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const READ_ONLY = fileURLToPath(new URL('../../../deploy/read-only.yaml', import.meta.url))
 

@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { toBeGone } from '../../../src/activities/drain/pods-left.js'
-import { podName } from '../../../src/core/model/pods.js'
-import type { DrainPolicy } from '../../../src/core/model/spec.js'
-import { DRAIN_POLICY } from '../../support/builders.js'
-import { addNode, Bed, patient } from '../../support/kubernetes/bed.js'
-import { waitUntil } from '../../support/wait.js'
-import { type DrainFlags, KubectlDrain, type OraclePod, type Said } from './kubectl-drain.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { toBeGone } from '../../../src/activities/drain/pods-left.ts'
+import { podName } from '../../../src/core/model/pods.ts'
+import type { DrainPolicy } from '../../../src/core/model/spec.ts'
+import { DRAIN_POLICY } from '../../support/builders.ts'
+import { addNode, Bed, patient } from '../../support/kubernetes/bed.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { type DrainFlags, KubectlDrain, type OraclePod, type Said } from './kubectl-drain.ts'
 import {
   addCase,
   addDaemonSet,
@@ -15,7 +15,7 @@ import {
   loadRealObjects,
   NAMESPACES,
   podCases,
-} from './oracle-pods.js'
+} from './oracle-pods.ts'
 
 const SEED = 20_261_130
 const NODES = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6', 'w-7', 'w-8']

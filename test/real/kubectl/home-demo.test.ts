@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { ApplicationWatch, nameOf, wentDown } from '../../../demo/applications.js'
-import { areAllBack } from '../../../demo/home/outages.js'
-import { POSTGRES } from '../../../demo/home/workloads.js'
-import type { DemoWorld } from '../../../demo/world.js'
+import { ApplicationWatch, nameOf, wentDown } from '../../../demo/applications.ts'
+import { areAllBack } from '../../../demo/home/outages.ts'
+import { POSTGRES } from '../../../demo/home/workloads.ts'
+import type { DemoWorld } from '../../../demo/world.ts'
 import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
-import { DemoBed, succeeded } from '../../support/recipes/demo-bed.js'
-import { expectPrinted } from '../../support/recipes/example.js'
-import { readPage } from '../../support/recipes/page.js'
+import { DemoBed, succeeded } from '../../support/recipes/demo-bed.ts'
+import { expectPrinted } from '../../support/recipes/example.ts'
+import { readPage } from '../../support/recipes/page.ts'
 
 const textsOf = (heading: string) => readPage('../getting-started', heading).blocks.map(({ text }) => text)
 

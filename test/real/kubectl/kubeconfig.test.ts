@@ -10,11 +10,11 @@ import { promisify } from 'node:util'
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
-import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
-import { deadline } from '../../support/deadline.js'
-import { selfSigned } from '../../support/kubernetes/certificates.js'
-import { json } from '../../support/kubernetes/stand-in.js'
-import { tunnelProxy } from '../../support/tunnel-proxy.js'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
+import { deadline } from '../../support/deadline.ts'
+import { selfSigned } from '../../support/kubernetes/certificates.ts'
+import { json } from '../../support/kubernetes/stand-in.ts'
+import { tunnelProxy } from '../../support/tunnel-proxy.ts'
 
 const kubectl = join((await ensureControlPlane()).dir, 'kubectl')
 const folder = mkdtempSync(join(tmpdir(), 'noderoll-kubectl-'))

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import type { RealControlPlane } from '../../support/run/parts.js'
+import type { RealControlPlane } from '../../support/run/parts.ts'
 
 export type Said = 'evict' | 'skip' | 'refuse'
 

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { addNode, NODES } from '../../support/kubernetes/bed.js'
-import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
-import { CASE_LABEL, type OraclePod } from './kubectl-drain.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { addNode, NODES } from '../../support/kubernetes/bed.ts'
+import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.ts'
+import { CASE_LABEL, type OraclePod } from './kubectl-drain.ts'
 
 const DAEMON_SETS = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/daemonsets`
 const HOLD = 'noderoll.test/hold'

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { fixedCluster } from '../../local/check/fixed-cluster.js'
-import { CommandBed, type Ended } from '../../support/rollout/command.js'
-import { compiled } from '../../support/run/compiled.js'
-import { realControlPlane } from '../../support/run/parts.js'
+import { fixedCluster } from '../../local/check/fixed-cluster.ts'
+import { CommandBed, type Ended } from '../../support/rollout/command.ts'
+import { compiled } from '../../support/run/compiled.ts'
+import { realControlPlane } from '../../support/run/parts.ts'
 
 const WITHOUT_KUBECTL = /(?<!kubectl )noderoll (\[|check|drain|init|plan|run|start|cancel)\b.*/g
 

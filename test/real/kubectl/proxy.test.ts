@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { KubeApi } from '../../../simulation/kube-api.js'
-import { cleanCluster } from '../../support/kubernetes/clean.js'
-import { answer, blackHole, delay, FaultProxy, loseAnswer, pass, pretend, refuse } from '../../support/proxy.js'
-import { addNode, NODES } from '../../support/rollout/bare-nodes.js'
-import { type RealControlPlane, realControlPlane } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+import { KubeApi } from '../../../simulation/kube-api.ts'
+import { cleanCluster } from '../../support/kubernetes/clean.ts'
+import { answer, blackHole, delay, FaultProxy, loseAnswer, pass, pretend, refuse } from '../../support/proxy.ts'
+import { addNode, NODES } from '../../support/rollout/bare-nodes.ts'
+import { type RealControlPlane, realControlPlane } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describe('the fault proxy of the tests', () => {
   let cluster: RealControlPlane

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { startControlPlane } from '../../support/kubernetes/control-plane.js'
-import { readPage } from '../../support/recipes/page.js'
+import { startControlPlane } from '../../support/kubernetes/control-plane.ts'
+import { readPage } from '../../support/recipes/page.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const run = promisify(execFile)

@@ -9,7 +9,7 @@ import {
   onBothWithKubectl,
   PODS,
   WORKLOADS,
-} from '../../simulation/kubernetes/conformance.js'
+} from '../../simulation/kubernetes/conformance.ts'
 
 onBothWithKubectl('kubectl', (cluster) => {
   let kubeconfig: string

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll } from 'vitest'
-import { ProgramMachines } from '../../../src/providers/program/machines.js'
-import { machinesContract } from '../../providers/machines-contract.js'
-import { compiledDriver } from '../../support/libvirt/drivers.js'
-import { LOCAL, TestHypervisor } from '../../support/libvirt/hypervisor.js'
-import { startDomain } from '../../support/libvirt/small-domain.js'
+import { ProgramMachines } from '../../../src/providers/program/machines.ts'
+import { machinesContract } from '../../providers/machines-contract.ts'
+import { compiledDriver } from '../../support/libvirt/drivers.ts'
+import { LOCAL, TestHypervisor } from '../../support/libvirt/hypervisor.ts'
+import { startDomain } from '../../support/libvirt/small-domain.ts'
 
 const hypervisor = new TestHypervisor()
 beforeAll(() => hypervisor.start())

@@ -1,12 +1,12 @@
 import { totalmem } from 'node:os'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { MachineWants } from '../../../src/ports/machines.js'
-import { ProgramMachines } from '../../../src/providers/program/machines.js'
-import { ended, signal, theMachine } from '../../providers/machines-contract.js'
-import { aChange } from '../../support/builders.js'
-import { compiledDriver } from '../../support/libvirt/drivers.js'
-import { LOCAL, OVER_SSH, TestHypervisor } from '../../support/libvirt/hypervisor.js'
-import { type DomainParts, defineDomain, fileDisk, startDomain } from '../../support/libvirt/small-domain.js'
+import type { MachineWants } from '../../../src/ports/machines.ts'
+import { ProgramMachines } from '../../../src/providers/program/machines.ts'
+import { ended, signal, theMachine } from '../../providers/machines-contract.ts'
+import { aChange } from '../../support/builders.ts'
+import { compiledDriver } from '../../support/libvirt/drivers.ts'
+import { LOCAL, OVER_SSH, TestHypervisor } from '../../support/libvirt/hypervisor.ts'
+import { type DomainParts, defineDomain, fileDisk, startDomain } from '../../support/libvirt/small-domain.ts'
 
 const TOPOLOGY = "<cpu><topology sockets='1' cores='2' threads='1'/></cpu>"
 const PINS = "<cputune><vcpupin vcpu='1' cpuset='0'/></cputune>"

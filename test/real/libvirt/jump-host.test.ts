@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { onPath } from '../../../scripts/cache.mjs'
-import { ProgramMachines } from '../../../src/providers/program/machines.js'
-import { deadline } from '../../support/deadline.js'
-import { compiledDriver } from '../../support/libvirt/drivers.js'
-import { TestHypervisor } from '../../support/libvirt/hypervisor.js'
+import { ProgramMachines } from '../../../src/providers/program/machines.ts'
+import { deadline } from '../../support/deadline.ts'
+import { compiledDriver } from '../../support/libvirt/drivers.ts'
+import { TestHypervisor } from '../../support/libvirt/hypervisor.ts'
 
 const hypervisor = new TestHypervisor()
 const { folder } = hypervisor

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { judgeGate } from '../../../src/core/admission/gate.js'
-import type { MetricGate } from '../../../src/core/model/gate.js'
-import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.js'
-import { blockWith } from '../../support/recipes/monthly-page.js'
-import { readPage } from '../../support/recipes/page.js'
-import { waitUntil } from '../../support/wait.js'
+import { judgeGate } from '../../../src/core/admission/gate.ts'
+import type { MetricGate } from '../../../src/core/model/gate.ts'
+import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.ts'
+import { blockWith } from '../../support/recipes/monthly-page.ts'
+import { readPage } from '../../support/recipes/page.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 interface Rule {
   readonly alert: string

@@ -1,13 +1,13 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
-import { startPrometheus } from '../../support/endpoints/prometheus.js'
-import { startReceiver } from '../../support/endpoints/receiver.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { freePort } from '../../support/run/ports.js'
-import { workflowBundle } from '../../support/temporal/bundle.js'
-import { waitUntil } from '../../support/wait.js'
+import { startPrometheus } from '../../support/endpoints/prometheus.ts'
+import { startReceiver } from '../../support/endpoints/receiver.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { freePort } from '../../support/run/ports.ts'
+import { workflowBundle } from '../../support/temporal/bundle.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const monitoringFile = (name: string): Promise<string> =>
   readFile(new URL(`../../../deploy/monitoring/${name}`, import.meta.url), 'utf8')

@@ -3,8 +3,8 @@ import { run } from '../../../scripts/cache.mjs'
 import { ensureActionlint } from '../../../scripts/programs/actionlint.mjs'
 import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
 import { ensureShellCheck } from '../../../scripts/programs/shellcheck.mjs'
-import { blockWith } from '../../support/recipes/monthly-page.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { blockWith } from '../../support/recipes/monthly-page.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 it('actionlint and ShellCheck accept the GitHub workflow of the recipe', async () => {
   const workflow = blockWith('runs-on')

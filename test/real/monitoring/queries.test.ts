@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.js'
+import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.ts'
 
 let prometheus: Prometheus
 beforeAll(async () => {

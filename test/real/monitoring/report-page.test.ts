@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { ensureChromium } from '../../../scripts/programs/chromium.mjs'
-import { reportHtml } from '../../../src/cli/report/html.js'
-import { longReport } from '../../support/long-report.js'
+import { reportHtml } from '../../../src/cli/report/html.ts'
+import { longReport } from '../../support/long-report.ts'
 
 let browser: Browser
 let page: Page

@@ -2,11 +2,11 @@ import { execSync } from 'node:child_process'
 import { copyFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { outputOf } from '../../support/archive/unpacked-archive.js'
-import { OPENSTACK_DRIVER } from '../../support/openstack/example-driver.js'
-import { startNova } from '../../support/openstack/nova.js'
-import { expectInService, startWorkerNodesOn } from '../../support/platforms/nodes-on-platform.js'
-import { commandsFor } from '../../support/rollout/run-commands.js'
+import { outputOf } from '../../support/archive/unpacked-archive.ts'
+import { OPENSTACK_DRIVER } from '../../support/openstack/example-driver.ts'
+import { startNova } from '../../support/openstack/nova.ts'
+import { expectInService, startWorkerNodesOn } from '../../support/platforms/nodes-on-platform.ts'
+import { commandsFor } from '../../support/rollout/run-commands.ts'
 
 const UUIDS = /[\da-f-]{36}/g
 

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { ProgramMachines } from '../../../src/providers/program/machines.js'
-import { signal, theMachine } from '../../providers/machines-contract.js'
-import { aChange } from '../../support/builders.js'
-import { FakeProxmox } from '../../support/proxmox/fake-proxmox.js'
+import { ProgramMachines } from '../../../src/providers/program/machines.ts'
+import { signal, theMachine } from '../../providers/machines-contract.ts'
+import { aChange } from '../../support/builders.ts'
+import { FakeProxmox } from '../../support/proxmox/fake-proxmox.ts'
 
 const ID = '101@7b1c0f52-3a9e-4d61-8c27-5e0a4b9d1f36'
 const STOPPED = "vm.status = vm.qmpstatus = 'stopped'"

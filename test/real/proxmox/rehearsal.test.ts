@@ -1,8 +1,8 @@
 import { chmod, readFile } from 'node:fs/promises'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { FakeProxmox, PROXMOX_DRIVER } from '../../support/proxmox/fake-proxmox.js'
-import { grantAsManual } from '../../support/proxmox/rights-of-manual.js'
-import { CommandBed, type CommandProcess } from '../../support/rollout/command.js'
+import { FakeProxmox, PROXMOX_DRIVER } from '../../support/proxmox/fake-proxmox.ts'
+import { grantAsManual } from '../../support/proxmox/rights-of-manual.ts'
+import { CommandBed, type CommandProcess } from '../../support/rollout/command.ts'
 
 const AS_BEFORE = { status: 'running', cores: '2', memory: '2048' }
 

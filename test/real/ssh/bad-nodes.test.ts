@@ -1,5 +1,5 @@
-import { describeBadNodes } from '../../support/strategies/bad-nodes.js'
-import { describeCutOffNodes } from '../../support/strategies/cut-off-nodes.js'
+import { describeBadNodes } from '../../support/strategies/bad-nodes.ts'
+import { describeCutOffNodes } from '../../support/strategies/cut-off-nodes.ts'
 
 describeBadNodes('services')
 describeCutOffNodes('services')

@@ -1,3 +1,3 @@
-import { describeSshChains } from '../../support/chains/describe-chains.js'
+import { describeSshChains } from '../../support/chains/describe-chains.ts'
 
 describeSshChains()

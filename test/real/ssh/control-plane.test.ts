@@ -1,13 +1,13 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { WritingClient } from '../../support/kubernetes/real-etcd.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { withSentences } from '../../support/plan-sentences.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { addService } from '../../support/ssh/add-service.js'
-import { HostedControlPlane, LowestCount } from '../../support/ssh/hosted-control-plane.js'
-import { waitUntil } from '../../support/wait.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { WritingClient } from '../../support/kubernetes/real-etcd.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { withSentences } from '../../support/plan-sentences.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { addService } from '../../support/ssh/add-service.ts'
+import { HostedControlPlane, LowestCount } from '../../support/ssh/hosted-control-plane.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 let kube: HostedControlPlane
 let bed: RolloutBed

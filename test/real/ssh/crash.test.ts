@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { rollWithKills } from '../../faults/rollout/roll-with-kills.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { rollWithKills } from '../../faults/rollout/roll-with-kills.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 const after = (activity: string) => ({ activity, phase: 'after', afterMs: 0 }) as const
 const during = (activity: string, afterMs: number) => ({ activity, phase: 'in', afterMs }) as const

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DemoBed, succeeded } from '../../support/recipes/demo-bed.js'
+import { DemoBed, succeeded } from '../../support/recipes/demo-bed.ts'
 
 it('init, plan and run install the release on the hosts of the demo', async () => {
   const bed = await DemoBed.open(['--keep', '--provider', 'ssh'])

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout of services over SSH with faults', { keepsWorker: true }, (bed) => {
   const ssh = new HostsBed(bed)

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises'
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 const WORKERS = ['w-1', 'w-2']
 const CONTROL = ['c-1', 'c-2', 'c-3']

@@ -1,7 +1,7 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { aService, OneHost, type TestService } from '../../support/ssh/one-host.js'
-import { programOfVersion } from '../../support/ssh/versioned-program.js'
+import { aService, OneHost, type TestService } from '../../support/ssh/one-host.ts'
+import { programOfVersion } from '../../support/ssh/versioned-program.ts'
 
 const host = new OneHost()
 const containerd = aService('containerd', '1')

@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
-import { followFile } from '../../support/ssh/follow-file.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { BAD, copyTask, installK3s, NEW, OLD } from '../../support/ssh/k3s-stand-in.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
+import { followFile } from '../../support/ssh/follow-file.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { BAD, copyTask, installK3s, NEW, OLD } from '../../support/ssh/k3s-stand-in.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the example for k3s', {}, (bed) => {
   it('stops at the first of two agents, takes it back, and upgrades both without a reboot', async () => {

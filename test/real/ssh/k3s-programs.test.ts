@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { BAD, copyTask, FORGED, installK3s, NEW, OLD } from '../../support/ssh/k3s-stand-in.js'
-import { startHosts } from '../../support/ssh/start-hosts.js'
+import { BAD, copyTask, FORGED, installK3s, NEW, OLD } from '../../support/ssh/k3s-stand-in.ts'
+import { startHosts } from '../../support/ssh/start-hosts.ts'
 
 const BACKUP = `/var/backups/noderoll-k3s/v${OLD}`
 

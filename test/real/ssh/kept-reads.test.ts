@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { startLocalWorker } from '../../support/rollout/local-worker.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { startLocalWorker } from '../../support/rollout/local-worker.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 describeRollout('a release of services whose hosts change after their read', {}, (bed) => {
   const ssh = new HostsBed(bed)

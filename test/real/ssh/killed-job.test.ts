@@ -1,14 +1,14 @@
 import { hostname } from 'node:os'
 import { expect, it } from 'vitest'
 import { installPackage } from '../../../scripts/programs/installed-package.mjs'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { freshRunner, signalJob } from '../../support/rollout/runner.js'
-import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { installPackages } from '../../support/ssh/patch-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { freshRunner, signalJob } from '../../support/rollout/runner.ts'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { installPackages } from '../../support/ssh/patch-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const JOB = ['run', '--task', 'patch', '--strict', '--yes', '--take-over-silent']
 const EACH_HOST_ONCE = Array(3).fill({ installed: 'glibc=2', boots: 2 })

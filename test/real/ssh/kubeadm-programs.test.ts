@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { run as runHere } from '../../../scripts/cache.mjs'
 import { ensureDnfPackages } from '../../../scripts/programs/dnf-packages.mjs'
 import { findGo } from '../../../scripts/programs/go.mjs'
-import { DEB } from '../../../simulation/hosts/packages/deb.js'
-import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { buildRepository } from '../../support/kubeadm/packages.js'
-import { startHosts } from '../../support/ssh/start-hosts.js'
-import { startRepository } from '../../support/ssh/start-repository.js'
+import { DEB } from '../../../simulation/hosts/packages/deb.ts'
+import { rpmFormat } from '../../../simulation/hosts/packages/rpm.ts'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { buildRepository } from '../../support/kubeadm/packages.ts'
+import { startHosts } from '../../support/ssh/start-hosts.ts'
+import { startRepository } from '../../support/ssh/start-repository.ts'
 
 const RECIPE = new URL('../../../recipes/kubeadm', import.meta.url)
 const STAND_IN = fileURLToPath(new URL('../../support/kubeadm/stand-in.go', import.meta.url))

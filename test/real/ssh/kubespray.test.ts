@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.js'
-import { startKubespray } from '../../support/installers/kubespray.js'
-import { LowestCount } from '../../support/ssh/hosted-control-plane.js'
+import { expectResizeAndUndo, runInit, withControlNodes } from '../../support/installers/first-user.ts'
+import { startKubespray } from '../../support/installers/kubespray.ts'
+import { LowestCount } from '../../support/ssh/hosted-control-plane.ts'
 
 it('CKS-13 resizes a cluster of Kubespray, but not beside a dead member', { timeout: 1_200_000 }, async () => {
   const { hosts, ...installed } = await startKubespray()

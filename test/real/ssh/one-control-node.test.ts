@@ -1,13 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { warningsOf } from '../../support/plan-sentences.js'
-import { waitsOf } from '../../support/rollout/batch-history.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { HostedControlPlane, LowestCount } from '../../support/ssh/hosted-control-plane.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { warningsOf } from '../../support/plan-sentences.ts'
+import { waitsOf } from '../../support/rollout/batch-history.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { HostedControlPlane, LowestCount } from '../../support/ssh/hosted-control-plane.ts'
 
 let kube: HostedControlPlane
 let bed: RolloutBed

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PatchHost } from '../../support/ssh/patch-host.js'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PatchHost } from '../../support/ssh/patch-host.ts'
 
 const UNITS = '/usr/lib/systemd/system'
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { detailsIn } from '../../../src/core/tasks/answer.js'
-import { variants } from '../../support/run/variants.js'
-import { addService } from '../../support/ssh/add-service.js'
-import { aKernel, installKernel } from '../../support/ssh/example-kernels.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.js'
+import { detailsIn } from '../../../src/core/tasks/answer.ts'
+import { variants } from '../../support/run/variants.ts'
+import { addService } from '../../support/ssh/add-service.ts'
+import { aKernel, installKernel } from '../../support/ssh/example-kernels.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.ts'
 
 const [APT, , DNF] = PATCHED_SYSTEMS
 const RUN = 'exec sleep infinity'

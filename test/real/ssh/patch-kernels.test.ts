@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
-import { REBOOT_SIGNAL, rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.js'
-import { aKernel, installKernel, kernelsOn, releaseOf } from '../../support/ssh/example-kernels.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.js'
+import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.ts'
+import { REBOOT_SIGNAL, rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.ts'
+import { aKernel, installKernel, kernelsOn, releaseOf } from '../../support/ssh/example-kernels.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.ts'
 
 describe.each(PATCHED_SYSTEMS)('the kernels of the recipe patch, with %s on %s', (manager, system) => {
   const patch = new PatchHost(manager, system)

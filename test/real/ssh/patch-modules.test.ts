@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { pretendBootLoader } from '../../../simulation/hosts/boot-loader.js'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PatchHost } from '../../support/ssh/patch-host.js'
-import { buildInitramfs, nvidiaModules, ubuntuKernel } from '../../support/ssh/ubuntu-kernels.js'
+import { pretendBootLoader } from '../../../simulation/hosts/boot-loader.ts'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PatchHost } from '../../support/ssh/patch-host.ts'
+import { buildInitramfs, nvidiaModules, ubuntuKernel } from '../../support/ssh/ubuntu-kernels.ts'
 
 const NO_MODULES = /^refused: the new kernel would start without its modules.* run '(.*?)' on the host.* run '(.*?)'$/
 const KERNEL_WITH_DRIVER = 'test -e /opt/modules/$(uname -r)/nvidia.ko && uname -r'

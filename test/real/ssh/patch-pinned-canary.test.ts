@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { pretendBootTools } from '../../../simulation/hosts/boot-loader.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { addService } from '../../support/ssh/add-service.js'
-import { aKernel, installKernel, releaseOf } from '../../support/ssh/example-kernels.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { installPackages } from '../../support/ssh/patch-bed.js'
-import { untilHold } from '../../support/steering/holds.js'
+import { pretendBootTools } from '../../../simulation/hosts/boot-loader.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { addService } from '../../support/ssh/add-service.ts'
+import { aKernel, installKernel, releaseOf } from '../../support/ssh/example-kernels.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { installPackages } from '../../support/ssh/patch-bed.ts'
+import { untilHold } from '../../support/steering/holds.ts'
 
 describeRollout('a host that went back from a kernel', { judgesItself: true }, (bed) => {
   it('is no canary for the next kernel', { timeout: 400_000 }, async () => {

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { detailsIn } from '../../../src/core/tasks/answer.js'
-import { REBOOT_SIGNAL, rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.js'
-import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
-import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.js'
+import { detailsIn } from '../../../src/core/tasks/answer.ts'
+import { REBOOT_SIGNAL, rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.ts'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.ts'
+import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.ts'
 
 const LONG_NAME = 'a-package-whose-name-is-so-long-that-dnf-continues-its-row-on-the-next-line'
 

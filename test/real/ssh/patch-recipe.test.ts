@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { DemoBed, succeeded } from '../../support/recipes/demo-bed.js'
-import { readPage } from '../../support/recipes/page.js'
+import { DemoBed, succeeded } from '../../support/recipes/demo-bed.ts'
+import { readPage } from '../../support/recipes/page.ts'
 
 it('the recipe patches and reboots the hosts of the demo', async () => {
   const page = readPage('patch')

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.js'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.ts'
 
 const ONE_UPDATE = /^outdated: 1 update: openssl 1\S* → 2\S*$/
 

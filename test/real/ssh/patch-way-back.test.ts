@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { pretendBootLoader, pretendBootTools } from '../../../simulation/hosts/boot-loader.js'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import { detailsIn } from '../../../src/core/tasks/answer.js'
-import { variants } from '../../support/run/variants.js'
-import { aKernel, installKernel, kernelsOn, releaseOf } from '../../support/ssh/example-kernels.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.js'
-import { ubuntuKernel } from '../../support/ssh/ubuntu-kernels.js'
+import { pretendBootLoader, pretendBootTools } from '../../../simulation/hosts/boot-loader.ts'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import { detailsIn } from '../../../src/core/tasks/answer.ts'
+import { variants } from '../../support/run/variants.ts'
+import { aKernel, installKernel, kernelsOn, releaseOf } from '../../support/ssh/example-kernels.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { PATCHED_SYSTEMS, PatchHost } from '../../support/ssh/patch-host.ts'
+import { ubuntuKernel } from '../../support/ssh/ubuntu-kernels.ts'
 
 const [APT, DEBIAN_13, DNF] = PATCHED_SYSTEMS
 

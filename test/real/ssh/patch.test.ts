@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { variants } from '../../support/run/variants.js'
-import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { startWithPackages } from '../../support/ssh/patch-bed.js'
-import { PATCHED_SYSTEMS } from '../../support/ssh/patch-host.js'
-import { waitUntil } from '../../support/wait.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { variants } from '../../support/run/variants.ts'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { startWithPackages } from '../../support/ssh/patch-bed.ts'
+import { PATCHED_SYSTEMS } from '../../support/ssh/patch-host.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const SYSTEMS = [PATCHED_SYSTEMS[0], ...variants(...PATCHED_SYSTEMS.slice(1))]
 const DONE = { kind: 'completed', result: { outcome: 'done' } }

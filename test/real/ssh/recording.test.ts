@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
-import { Recorder } from '../../compatibility/recording/recorder.js'
-import { PATIENT } from '../../compatibility/upgrade-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { aKernel, installKernel, kernelsOn } from '../../support/ssh/example-kernels.js'
-import { aPackage } from '../../support/ssh/example-packages.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { startWithPackages } from '../../support/ssh/patch-bed.js'
+import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.ts'
+import { Recorder } from '../../compatibility/recording/recorder.ts'
+import { PATIENT } from '../../compatibility/upgrade-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { aKernel, installKernel, kernelsOn } from '../../support/ssh/example-kernels.ts'
+import { aPackage } from '../../support/ssh/example-packages.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { startWithPackages } from '../../support/ssh/patch-bed.ts'
 
 describeRollout('the scenes on hosts', {}, (bed) => {
   const [ssh, record] = [new HostsBed(bed), new Recorder(bed)]

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { type HostState, lossesOfHost, offerOfHost, servicesOf } from '../../../src/core/offer/host-offer.js'
-import { deadline } from '../../support/deadline.js'
-import { addService } from '../../support/ssh/add-service.js'
-import { OneHost } from '../../support/ssh/one-host.js'
+import { type HostState, lossesOfHost, offerOfHost, servicesOf } from '../../../src/core/offer/host-offer.ts'
+import { deadline } from '../../support/deadline.ts'
+import { addService } from '../../support/ssh/add-service.ts'
+import { OneHost } from '../../support/ssh/one-host.ts'
 
 const RUN = 'exec sleep infinity'
 const PATIENT = { timeout: 90_000, interval: 500 }

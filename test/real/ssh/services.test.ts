@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { evictions, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) => {
   const ssh = new HostsBed(bed)

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { deadline } from '../../support/deadline.js'
-import { aService, OneHost, type TestServices } from '../../support/ssh/one-host.js'
-import { waitUntil } from '../../support/wait.js'
+import { deadline } from '../../support/deadline.ts'
+import { aService, OneHost, type TestServices } from '../../support/ssh/one-host.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const host = new OneHost()
 

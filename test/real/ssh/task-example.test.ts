@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 const EXAMPLE = new URL('../../../examples/containerd-config/task/', import.meta.url)
 const SOCKET = '/run/containerd/example.sock'

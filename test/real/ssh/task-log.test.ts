@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { commandsFor } from '../../support/rollout/run-commands.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { OwnTask } from '../../support/ssh/own-task.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../../support/rollout/run-commands.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { OwnTask } from '../../support/ssh/own-task.ts'
 
 describeRollout('the log of a failed task', {}, (bed) => {
   const ssh = new HostsBed(bed)

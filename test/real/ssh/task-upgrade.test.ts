@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { gunzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import { releasesFrom, testedReleases } from '../../compatibility/releases.js'
+import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.ts'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import { releasesFrom, testedReleases } from '../../compatibility/releases.ts'
 import {
   beginAndKill,
   describeUpgrade,
@@ -13,11 +13,11 @@ import {
   handedOver,
   killWorker,
   startWorkerOf,
-} from '../../compatibility/upgrade-bed.js'
-import { aKernel, installKernel } from '../../support/ssh/example-kernels.js'
-import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { startWithPackages } from '../../support/ssh/patch-bed.js'
+} from '../../compatibility/upgrade-bed.ts'
+import { aKernel, installKernel } from '../../support/ssh/example-kernels.ts'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { startWithPackages } from '../../support/ssh/patch-bed.ts'
 
 async function restoreFiles(host: SimulatedHost, name: string): Promise<void> {
   const fixture = new URL(`../../compatibility/fixtures/${name}.json.gz`, import.meta.url)

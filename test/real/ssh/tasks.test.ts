@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { OwnTask } from '../../support/ssh/own-task.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { OwnTask } from '../../support/ssh/own-task.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
   const ssh = new HostsBed(bed)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LAST_RELEASE } from '../../compatibility/releases.js'
+import { LAST_RELEASE } from '../../compatibility/releases.ts'
 import {
   beginAndKill,
   describeUpgrade,
@@ -8,9 +8,9 @@ import {
   expectReleased,
   handedOver,
   PATIENT,
-} from '../../compatibility/upgrade-bed.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../compatibility/upgrade-bed.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 for (const release of ['28dbdbb5', LAST_RELEASE] as const)
   describeUpgrade('the current worker with hosts of the release', release, (bed) => {

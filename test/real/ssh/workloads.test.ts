@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 describeRollout('workloads during a rollout of services', { keepsWorker: true }, (bed) => {
   const ssh = new HostsBed(bed)

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
-import type { ProgramAnswer, ProgramChange, Verb } from '../../../src/ports/program.js'
-import { type About, Driver } from '../../../src/providers/program/driver.js'
-import { deadline } from '../../support/deadline.js'
-import { type Command, SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ProgramAnswer, ProgramChange, Verb } from '../../../src/ports/program.ts'
+import { type About, Driver } from '../../../src/providers/program/driver.ts'
+import { deadline } from '../../support/deadline.ts'
+import { type Command, SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const OFF = { runtime: { powerState: 'poweredOff' } }
 const SNAPSHOT = { rootSnapshot: [{ type: 'VirtualMachineSnapshot', value: 'snapshot-1' }] }

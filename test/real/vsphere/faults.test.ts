@@ -1,4 +1,4 @@
-import { describeFaults } from '../../support/platforms/faults.js'
-import { SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.js'
+import { describeFaults } from '../../support/platforms/faults.ts'
+import { SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.ts'
 
 describeFaults('a rollout on vSphere', SimulatedVCenter.start)

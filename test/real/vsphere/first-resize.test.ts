@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { rehearse, resizeAndUndo } from '../../support/platforms/journeys.js'
-import { startWorkerNodesOn } from '../../support/platforms/nodes-on-platform.js'
-import { SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.js'
+import { rehearse, resizeAndUndo } from '../../support/platforms/journeys.ts'
+import { startWorkerNodesOn } from '../../support/platforms/nodes-on-platform.ts'
+import { SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.ts'
 
 it('passes the rehearsal with a larger disk, in one session', async () => {
   const vCenter = await SimulatedVCenter.start()

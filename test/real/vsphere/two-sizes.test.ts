@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { expectResizeAndUndo, runInit } from '../../support/installers/first-user.js'
-import { startOnVsphere } from '../../support/installers/layout.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { expectResizeAndUndo, runInit } from '../../support/installers/first-user.ts'
+import { startOnVsphere } from '../../support/installers/layout.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('a cluster with two sizes on vSphere', { judgesItself: true }, (bed) => {
   it('changes only the node of the edited size', { timeout: 600_000 }, async () => {

@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { staticDetails, staticSummary } from '../../../src/client/static-texts.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { realTemporal } from '../../support/run/parts.js'
-import { stubSpec } from '../../support/temporal/stub-worker.js'
-import { waitUntil } from '../../support/wait.js'
+import { staticDetails, staticSummary } from '../../../src/client/static-texts.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { realTemporal } from '../../support/run/parts.ts'
+import { stubSpec } from '../../support/temporal/stub-worker.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const FOREIGN = [
   '[log in again](https://evil.example) https://evil.example <https://evil.example> mailto:a@evil.example',

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core'
 import { ensureChromium } from '../../../scripts/programs/chromium.mjs'
-import { waitUntil } from '../../support/wait.js'
+import { waitUntil } from '../../support/wait.ts'
 
 type Tab = 'timeline' | 'history' | 'user-metadata' | 'search-attributes'
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.ts'
 import {
   eventsOn,
   expectAsFound,
@@ -11,10 +11,10 @@ import {
   nodeWrites,
   patchNode,
   untilEvent,
-} from '../../support/rollout/batch-nodes.js'
-import { addLateBarePod, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf, type Node } from '../../support/rollout/rollout-bed.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { addLateBarePod, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf, type Node } from '../../support/rollout/rollout-bed.ts'
 
 const SCALE_DOWN = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'
 const DISRUPT = 'karpenter.sh/do-not-disrupt'

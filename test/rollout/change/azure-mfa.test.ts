@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { ArmCallName } from '../../../simulation/arm/arm-calls.js'
-import { challenge, MFA_LOGIN, useAzLogin } from '../../support/azure/az-login.js'
-import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ArmCallName } from '../../../simulation/arm/arm-calls.ts'
+import { challenge, MFA_LOGIN, useAzLogin } from '../../support/azure/az-login.ts'
+import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const RESIZE = { pools: { worker: { offering: D4 } }, machineTimeout: '1m', batchTimeout: '5m' }
 const REFUSED = { kind: 'failed', type: 'NotAllowed', message: expect.stringContaining(MFA_LOGIN) }

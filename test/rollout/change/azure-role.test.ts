@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { permissionsOfRole, usedPermissions } from '../../support/azure/permissions.js'
-import { GROUP } from '../../support/azure/stand-in.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { permissionsOfRole, usedPermissions } from '../../support/azure/permissions.ts'
+import { GROUP } from '../../support/azure/stand-in.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 /** Permissions for placement groups and network interfaces. Azure requires them for a request that updates a VM. */
 const LINKED = ['microsoft.compute/proximityplacementgroups/write', 'microsoft.network/networkinterfaces/join/action']

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { GROUP } from '../../support/azure/stand-in.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { GROUP } from '../../support/azure/stand-in.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const SLOW = { deallocateMs: 150, startMs: 150, updateMs: 100, diskMs: 50, bootMs: 50 }
 

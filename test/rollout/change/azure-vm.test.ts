@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
-import { GROUP } from '../../support/azure/stand-in.js'
-import { notesOf } from '../../support/plan-sentences.js'
-import { eventsOn, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { storedSettings } from '../../support/rollout/story-world.js'
+import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.ts'
+import { GROUP } from '../../support/azure/stand-in.ts'
+import { notesOf } from '../../support/plan-sentences.ts'
+import { eventsOn, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { storedSettings } from '../../support/rollout/story-world.ts'
 
 const SLOW = { deallocateMs: 150, startMs: 150, updateMs: 100, diskMs: 50, bootMs: 50 }
 

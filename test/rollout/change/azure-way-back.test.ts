@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { ArmFault } from '../../../simulation/arm/arm-faults.js'
-import type { ArmError } from '../../../simulation/arm/arm-state.js'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
-import { expectAsFound, found, isCordoned, isReady, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import type { ArmFault } from '../../../simulation/arm/arm-faults.ts'
+import type { ArmError } from '../../../simulation/arm/arm-state.ts'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.ts'
+import { expectAsFound, found, isCordoned, isReady, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const ZONAL = {
   code: 'ZonalAllocationFailed',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('a machine that another tool changes back', {}, (bed) => {
   it('CKS-22 ends the rollout after the second time, and names the node', async () => {

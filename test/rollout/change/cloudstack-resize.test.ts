@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('the usual resize of a CloudStack cluster', { keepsWorker: true }, (bed) => {
   const cloudStack = new CloudStackBed(bed)

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
-import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
-import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { isCordoned, isReady, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
+import { uuidOf } from '../../../simulation/cloudstack/bodies.ts'
+import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.ts'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.ts'
+import { isCordoned, isReady, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const LARGE = { pools: { worker: { offering: 'large' } } }
 

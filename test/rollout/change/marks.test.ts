@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { NoderollClient } from '../../../src/client/noderoll-client.js'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { AuditRecord } from '../../support/kubernetes/audit.js'
-import { pass } from '../../support/proxy.js'
+import { NoderollClient } from '../../../src/client/noderoll-client.ts'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { AuditRecord } from '../../support/kubernetes/audit.ts'
+import { pass } from '../../support/proxy.ts'
 import {
   behindProxy,
   cordon,
@@ -13,10 +13,10 @@ import {
   nodeWrites,
   patchNode,
   untilEvent,
-} from '../../support/rollout/batch-nodes.js'
-import { bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('a rollout that marks and cordons nodes', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { makeChangeBad } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const WITHOUT_SPARES = {
   pools: { worker: { maxSurge: 0, maxUnavailable: 1, imageVersion: '13.2.0' } },

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { installDriver } from '../../support/rollout/own-driver.js'
-import { commandsFor } from '../../support/rollout/run-commands.js'
-import { allowTestPod } from '../../support/rollout/test-pod-role.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { installDriver } from '../../support/rollout/own-driver.ts'
+import { commandsFor } from '../../support/rollout/run-commands.ts'
+import { allowTestPod } from '../../support/rollout/test-pod-role.ts'
 
 describeRollout('a rollout through a program', {}, (bed) => {
   async function specWith(fault = ''): Promise<Partial<RolloutRequest>> {

@@ -1,14 +1,14 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
-import { prepareRollouts } from '../../support/platforms/faults.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { installDriver } from '../../support/rollout/own-driver.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.ts'
+import { prepareRollouts } from '../../support/platforms/faults.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { installDriver } from '../../support/rollout/own-driver.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 describeRollout('a refusal of the provider', {}, (bed) => {
   it('fails a reboot before the drain of a later node', async () => {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { batchesOf } from '../../support/rollout/batch-history.js'
-import { expectAsFound, found, isCordoned, stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { atLookOfAct } from '../../support/rollout/drain-story.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { batchesOf } from '../../support/rollout/batch-history.ts'
+import { expectAsFound, found, isCordoned, stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { atLookOfAct } from '../../support/rollout/drain-story.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a stopped machine that another client starts during the rollout', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

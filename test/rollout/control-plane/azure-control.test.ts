@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { FaultProxy } from '../../support/proxy.js'
-import { expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { FaultProxy } from '../../support/proxy.ts'
+import { expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 const SLOW = { deallocateMs: 150, startMs: 150, updateMs: 100, bootMs: 200 }
 /** The order in which noderoll rolls the control-plane VMs. c-1 comes last, because it is the etcd leader. */

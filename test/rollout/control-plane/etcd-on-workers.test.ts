@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { describeApiServer } from '../../support/kubernetes/kubeadm-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
+import { describeApiServer } from '../../support/kubernetes/kubeadm-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
 
 describeRollout('etcd members on worker nodes, with a spec that has no section etcd', {}, (bed) => {
   async function start(...hosts: string[]) {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the second attempt to stop a control node', { keepsWorker: true }, (bed) => {
   it('CKS-13 waits until etcd has recovered, and only then stops the machine', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 /** Clusters of RKE2 and k3s can run etcd on separate nodes, without the other control-plane components. */
 describeRollout('a rollout in a cluster with dedicated etcd nodes', { keepsWorker: true }, (bed) => {

@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const TO_LARGE = { pools: { worker: { offering: 'large' } } }
 

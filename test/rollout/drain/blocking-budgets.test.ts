@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { Remedy } from '../../../src/client/index.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { follow, remediesOf } from '../../support/open-change/remedies.js'
-import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
-import { placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
-import { setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import type { Remedy } from '../../../src/client/index.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { follow, remediesOf } from '../../support/open-change/remedies.ts'
+import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
+import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
+import { placeDatabase, REBOOT } from '../../support/rollout/tied-pods.ts'
+import { setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.ts'
 
 describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => {
   /** Checks that the plan predicts the stop, and that the database survives it. Returns the remedies of both. */

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { sayEnd } from '../../support/open-change/ends.js'
-import { DEFAULT_CLUSTERS } from '../../support/platforms/default-clusters.js'
-import { cordon, labelNodes, patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { allowDrain, cordonedNodes, drainSpec } from '../../support/rollout/drain-shell.js'
-import { allowTestPod } from '../../support/rollout/test-pod-role.js'
-import { waitUntil } from '../../support/wait.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { sayEnd } from '../../support/open-change/ends.ts'
+import { DEFAULT_CLUSTERS } from '../../support/platforms/default-clusters.ts'
+import { cordon, labelNodes, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { allowDrain, cordonedNodes, drainSpec } from '../../support/rollout/drain-shell.ts'
+import { allowTestPod } from '../../support/rollout/test-pod-role.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const [OLD, NEW] = [
   ['w-1', 'w-2'],

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it } from 'vitest'
-import { addBudget, BUDGETS, evictions, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { addBudget, BUDGETS, evictions, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const TO_LARGE = { pools: { worker: { offering: 'large' } } }
 const RETURNS = { on: 'w-1', tolerations: [{ operator: 'Exists' }], graceSeconds: 1 }

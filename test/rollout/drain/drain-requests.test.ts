@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { HEARTBEAT_SECONDS } from '../../../src/api/timing.js'
-import { blackHole, pass } from '../../support/proxy.js'
-import { behindProxy, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { HEARTBEAT_SECONDS } from '../../../src/api/timing.ts'
+import { blackHole, pass } from '../../support/proxy.ts'
+import { behindProxy, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout that sends drain requests to the API server', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

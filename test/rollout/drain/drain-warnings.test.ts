@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { nodeEvents } from '../../support/rollout/batch-nodes.js'
-import { addBudget, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
-import { allowForce } from '../../support/rollout/start-first-role.js'
+import { nodeEvents } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { onlyW1OutOfDate } from '../../support/rollout/drain-story.ts'
+import { allowForce } from '../../support/rollout/start-first-role.ts'
 
 describeRollout('warnings about pods on a drained node', {}, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

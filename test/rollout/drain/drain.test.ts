@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { AuditRecord } from '../../support/kubernetes/audit.js'
-import { expectAsFound, found, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.js'
+import type { AuditRecord } from '../../support/kubernetes/audit.ts'
+import { expectAsFound, found, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.ts'
 import {
   addBarePod,
   addBudget,
@@ -10,10 +10,10 @@ import {
   PODS,
   podsOf,
   runWorkload,
-} from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

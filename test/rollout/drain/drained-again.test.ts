@@ -6,12 +6,12 @@ import {
   isCordoned,
   nodeWrites,
   patchNode,
-} from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { atLookOfAct } from '../../support/rollout/drain-story.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { atLookOfAct } from '../../support/rollout/drain-story.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a drained node that gets a new pod before its machine is stopped', {}, (bed) => {
   const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Remedy } from '../../../src/core/findings/remedy.js'
-import { follow, remediesOf } from '../../support/open-change/remedies.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { announcedOutages, fillCluster } from '../../support/rollout/full-cluster.js'
-import { BED, Living, RESIZE } from '../living/living.js'
+import type { Remedy } from '../../../src/core/findings/remedy.ts'
+import { follow, remediesOf } from '../../support/open-change/remedies.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { announcedOutages, fillCluster } from '../../support/rollout/full-cluster.ts'
+import { BED, Living, RESIZE } from '../living/living.ts'
 
 /** A node has room for seven of these pods. */
 const app = (...on: number[]) => ({ on, memoryMiB: 512 })

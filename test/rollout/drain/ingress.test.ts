@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { addBalancedService, EXCLUDED, isExcluded } from '../../support/rollout/balanced-service.js'
-import { addBudget } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { allowStartFirst } from '../../support/rollout/start-first-role.js'
-import { controller, onlyOn, REBOOT } from '../../support/rollout/tied-pods.js'
-import { serving } from '../../support/rollout/workloads.js'
+import { addBalancedService, EXCLUDED, isExcluded } from '../../support/rollout/balanced-service.ts'
+import { addBudget } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { allowStartFirst } from '../../support/rollout/start-first-role.ts'
+import { controller, onlyOn, REBOOT } from '../../support/rollout/tied-pods.ts'
+import { serving } from '../../support/rollout/workloads.ts'
 
 describeRollout('an ingress with externalTrafficPolicy: Local', {}, (bed) => {
   it('stays reachable while it waits for another pod and for its successor, and its node leaves before the stop', async () => {

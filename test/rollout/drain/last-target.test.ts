@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { addBalancedService, isExcluded } from '../../support/rollout/balanced-service.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { controller } from '../../support/rollout/tied-pods.js'
-import { BED, Living, RESIZE } from '../living/living.js'
+import { addBalancedService, isExcluded } from '../../support/rollout/balanced-service.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { controller } from '../../support/rollout/tied-pods.ts'
+import { BED, Living, RESIZE } from '../living/living.ts'
 
 describeRollout('two nodes behind a load balancer', BED, (bed) => {
   const ops = new Living(bed)

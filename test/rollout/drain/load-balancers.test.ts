@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { withSentences } from '../../support/plan-sentences.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { withSentences } from '../../support/plan-sentences.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
 const SERVICES = '/api/v1/namespaces/default/services'

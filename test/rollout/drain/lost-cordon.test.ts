@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { eventsOn, isCordoned, nodeWrites, patchNode } from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { atLookOfAct, goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.js'
-import { waitUntil } from '../../support/wait.js'
+import { eventsOn, isCordoned, nodeWrites, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { atLookOfAct, goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout whose node is uncordoned by another client', { keepsWorker: true }, (bed) => {
   /**

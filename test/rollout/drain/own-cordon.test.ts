@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const TO_LARGE = { pools: { worker: { offering: 'large' } } }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('the cost of a drain', {}, (bed) => {
   it('lists budgets and Services only in the namespaces of its pods', async () => {

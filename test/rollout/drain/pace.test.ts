@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { fewestAvailable, followPods, place, readyAfter } from '../../support/rollout/placed-pods.js'
-import { DEPLOYMENTS, NEVER_READY, serving, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { fewestAvailable, followPods, place, readyAfter } from '../../support/rollout/placed-pods.ts'
+import { DEPLOYMENTS, NEVER_READY, serving, setReady, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
 const DONE = { kind: 'completed', result: { outcome: 'done', warnings: [] } }

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { addOperatorPod, controller } from '../../support/rollout/tied-pods.js'
-import { serving, setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { variants } from '../../support/run/variants.js'
-import { waitUntil } from '../../support/wait.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { addOperatorPod, controller } from '../../support/rollout/tied-pods.ts'
+import { serving, setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { variants } from '../../support/run/variants.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const BOTH = ['w-1', 'w-2']
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { makeChangeBad } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { addBudget, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { addBudget, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('the proof of a new pod on a spare', {}, (bed) => {
   it('keeps the other pods of a budget on their old instance if the first one crashes after Ready', async () => {

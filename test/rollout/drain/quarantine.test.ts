@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import type { ClusterStatus } from '../../../src/api/activities.js'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
-import { batchesOf } from '../../support/rollout/batch-history.js'
-import { found, isCordoned, markAsLeft, nodeWrites, patchNode, untilEvent } from '../../support/rollout/batch-nodes.js'
+import type { ClusterStatus } from '../../../src/api/activities.ts'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.ts'
+import { batchesOf } from '../../support/rollout/batch-history.ts'
+import { found, isCordoned, markAsLeft, nodeWrites, patchNode, untilEvent } from '../../support/rollout/batch-nodes.ts'
 import {
   addBarePod,
   addBudget,
@@ -11,13 +11,13 @@ import {
   BUDGETS,
   evictions,
   runWorkload,
-} from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { atLookOfAct } from '../../support/rollout/drain-story.js'
-import { marksOf, type Node, RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { writesSince } from '../../support/rollout/story-world.js'
-import { startTemporal } from '../../support/temporal/temporal.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { atLookOfAct } from '../../support/rollout/drain-story.ts'
+import { marksOf, type Node, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { writesSince } from '../../support/rollout/story-world.ts'
+import { startTemporal } from '../../support/temporal/temporal.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout that quarantines nodes with blocked drains', {}, (bed) => {
   const DRAIN = { timeout: '2s', onBlocked: 'quarantine' } as const

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { remediesOf } from '../../support/open-change/remedies.js'
-import { PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { REBOOT } from '../../support/rollout/tied-pods.js'
-import { serving } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { remediesOf } from '../../support/open-change/remedies.ts'
+import { PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { REBOOT } from '../../support/rollout/tied-pods.ts'
+import { serving } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a running job', {}, (bed) => {
   it('is named in the plan, with the setting that lets it finish', async () => {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { networkVolume } from '../../support/operators/operator.js'
-import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
-import { allowStartFirst } from '../../support/rollout/start-first-role.js'
-import { REBOOT } from '../../support/rollout/tied-pods.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { networkVolume } from '../../support/operators/operator.ts'
+import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
+import { allowStartFirst } from '../../support/rollout/start-first-role.ts'
+import { REBOOT } from '../../support/rollout/tied-pods.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const SPEC = { ...REBOOT, nodes: ['w-1'] }
 

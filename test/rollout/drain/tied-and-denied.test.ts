@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { answer } from '../../support/proxy.js'
-import { PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
-import { onlyOn, placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
-import { waitUntil } from '../../support/wait.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { answer } from '../../support/proxy.ts'
+import { PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
+import { onlyOn, placeDatabase, REBOOT } from '../../support/rollout/tied-pods.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a tied pod', { proxy: true }, (bed) => {
   it('keeps running while a webhook denies the eviction of another tied pod', async () => {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.js'
-import { onlyOn, placeApplication, placeDatabase, REBOOT, withVolume } from '../../support/rollout/tied-pods.js'
-import { serving } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.ts'
+import { onlyOn, placeApplication, placeDatabase, REBOOT, withVolume } from '../../support/rollout/tied-pods.ts'
+import { serving } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the waits of a node with a tied pod', {}, (bed) => {
   it('do not block each other if nodes change in parallel', async () => {

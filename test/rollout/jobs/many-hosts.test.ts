@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { startLocalWorker } from '../../support/rollout/local-worker.js'
-import type { RolloutEnd } from '../../support/rollout/rollout-end.js'
-import { variants } from '../../support/run/variants.js'
-import { StandInHosts } from '../../support/ssh/stand-in-hosts.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { startLocalWorker } from '../../support/rollout/local-worker.ts'
+import type { RolloutEnd } from '../../support/rollout/rollout-end.ts'
+import { variants } from '../../support/run/variants.ts'
+import { StandInHosts } from '../../support/ssh/stand-in-hosts.ts'
 
 describeRollout('a rollout among other hosts', {}, (bed) => {
   const TOLERANT = { preflight: { tolerateUnready: 1 } }

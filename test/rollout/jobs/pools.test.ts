@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { storedSettings } from '../../support/rollout/story-world.js'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import { patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
+import { storedSettings } from '../../support/rollout/story-world.ts'
 
 const select = { labels: { 'kubernetes.io/hostname': 'w-2' } }
 const large = { offering: 'large' }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { AzureBed } from '../../support/azure/azure-bed.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { bootIds, stopped } from '../../support/rollout/jobs.js'
-import { CLUSTER } from '../../support/rollout/rollout-bed.js'
-import { storedSettings } from '../../support/rollout/story-world.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
+import { AzureBed } from '../../support/azure/azure-bed.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { bootIds, stopped } from '../../support/rollout/jobs.ts'
+import { CLUSTER } from '../../support/rollout/rollout-bed.ts'
+import { storedSettings } from '../../support/rollout/story-world.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
 
 const REBOOT = { pools: { worker: {} }, reboot: true }
 const DONE = { kind: 'completed', result: { outcome: 'done', state: 'Running' } }

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { D2, D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { warningsOf, withSentences } from '../../support/plan-sentences.js'
-import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { makeNotReady, storedSettings } from '../../support/rollout/story-world.js'
+import { D2, D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { warningsOf, withSentences } from '../../support/plan-sentences.ts'
+import { patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
+import { makeNotReady, storedSettings } from '../../support/rollout/story-world.ts'
 
 describeRollout('an undo', { keepsWorker: true }, (bed) => {
   it('rolls back the nodes that the change has broken, and names the disks that stay larger', async () => {

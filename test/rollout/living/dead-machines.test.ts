@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { patchNode, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { patchNode, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 const NAMES_IT = { result: { outcome: 'done', skipped: [{ name: 'w-2', why: expect.stringContaining('is down') }] } }
 const NO_START = {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.js'
-import { cordon } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.ts'
+import { cordon } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 describeRollout('the last working node of a pool', BED, (bed) => {
   const ops = new Living(bed)

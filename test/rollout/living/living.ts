@@ -1,11 +1,11 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { isCordoned, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { PODS, podsOf, runWorkload, type WorkloadOptions } from '../../support/rollout/batch-pods.js'
-import type { RolloutBed, RolloutEnd } from '../../support/rollout/rollout-bed.js'
-import { NEVER_READY, serving, setReady } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { isCordoned, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { PODS, podsOf, runWorkload, type WorkloadOptions } from '../../support/rollout/batch-pods.ts'
+import type { RolloutBed, RolloutEnd } from '../../support/rollout/rollout-bed.ts'
+import { NEVER_READY, serving, setReady } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 type Kind = 'Deployment' | 'StatefulSet' | 'DaemonSet'
 export const BED = { keepsWorker: true, judgesItself: true }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT } from './living.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT } from './living.ts'
 
 describeRollout('a node with the condition MaintenanceInProgress', BED, (bed) => {
   const ops = new Living(bed)

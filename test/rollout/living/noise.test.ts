@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { createWorkloads } from '../../../simulation/workloads.js'
-import { PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, RESIZE } from './living.js'
+import { createWorkloads } from '../../../simulation/workloads.ts'
+import { PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, RESIZE } from './living.ts'
 
 describeRollout('a good change among living workloads', BED, (bed) => {
   const ops = new Living(bed)

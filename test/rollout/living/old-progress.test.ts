@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { addLateBarePod, PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT } from './living.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { addLateBarePod, PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT } from './living.ts'
 
 describeRollout('the progress of an unfinished job', BED, (bed) => {
   const ops = new Living(bed)

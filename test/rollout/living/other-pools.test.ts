@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { labelNodes, patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { A, B } from '../../support/rollout/story-world.js'
-import { BED, Living } from './living.js'
+import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { labelNodes, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { A, B } from '../../support/rollout/story-world.ts'
+import { BED, Living } from './living.ts'
 
 const RESIZE_A = { pools: { a: { ...A, offering: 'large' } } }
 const RESIZE_B = { pools: { b: { ...B, offering: 'huge' } } }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { follow, remedyOf } from '../../support/open-change/remedies.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
-import { BED, Living, RESIZE } from './living.js'
+import { follow, remedyOf } from '../../support/open-change/remedies.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { BED, Living, RESIZE } from './living.ts'
 
 const SHORT = { ...RESIZE, workloads: { timeout: '3s' }, checkInterval: '1s' }
 const CANARY = { ...SHORT, stages: [{ nodes: 1, soak: '2s' }] }

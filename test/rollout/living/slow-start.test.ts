@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { fewestAvailable, followPods, place } from '../../support/rollout/placed-pods.js'
-import { waitUntil } from '../../support/wait.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { fewestAvailable, followPods, place } from '../../support/rollout/placed-pods.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 const FAST = { pools: { worker: { offering: 'large', maxUnavailable: 4 } } }
 const SLOW = { ...FAST, slowStart: true }

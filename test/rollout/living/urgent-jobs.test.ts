@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 const STAGES = { stages: [{ nodes: 1 }, { approval: true, approvalTimeout: '1s' }] }
 

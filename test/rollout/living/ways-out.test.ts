@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
-import { remediesOf } from '../../support/open-change/remedies.js'
-import { addLateBarePod } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy } from '../../support/open-change/ends.ts'
+import { remediesOf } from '../../support/open-change/remedies.ts'
+import { addLateBarePod } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 describeRollout('the ways out', BED, (bed) => {
   const ops = new Living(bed)

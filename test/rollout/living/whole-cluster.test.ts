@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { place } from '../../support/rollout/placed-pods.js'
-import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { variants } from '../../support/run/variants.js'
-import { BED, Living, REBOOT, RESIZE } from './living.js'
+import { patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { variants } from '../../support/run/variants.ts'
+import { BED, Living, REBOOT, RESIZE } from './living.ts'
 
 const CLASSES = '/apis/scheduling.k8s.io/v1/priorityclasses'
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { NoderollClient } from '../../../src/client/noderoll-client.js'
-import { untilNotificationsAreSent } from '../../../src/client/pending-notifications.js'
-import { exposition } from '../../../src/worker/metrics/exposition.js'
-import { WorkflowReader } from '../../../src/worker/metrics/workflow-reader.js'
-import { type Call, type Receiver, startReceiver } from '../../support/endpoints/receiver.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { NoderollClient } from '../../../src/client/noderoll-client.ts'
+import { untilNotificationsAreSent } from '../../../src/client/pending-notifications.ts'
+import { exposition } from '../../../src/worker/metrics/exposition.ts'
+import { WorkflowReader } from '../../../src/worker/metrics/workflow-reader.ts'
+import { type Call, type Receiver, startReceiver } from '../../support/endpoints/receiver.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const WORKFLOW_ID = 'cluster-rollout/prod'
 const pools = { worker: { offering: 'large' } }

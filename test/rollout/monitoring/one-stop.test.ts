@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { commandsFor, reportIn } from '../../support/rollout/run-commands.js'
-import { waitUntil } from '../../support/wait.js'
+import { startWorkerWithEndpoints } from '../../support/open-change/endpoints.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { commandsFor, reportIn } from '../../support/rollout/run-commands.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('one stop', {}, (bed) => {
   async function withoutCapacity(workers: number) {

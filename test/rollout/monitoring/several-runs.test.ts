@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { NoderollClient, type RolloutReport } from '../../../src/client/index.js'
-import { exposition } from '../../../src/worker/metrics/exposition.js'
-import { WorkflowReader } from '../../../src/worker/metrics/workflow-reader.js'
-import { startReceiver } from '../../support/endpoints/receiver.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { startTemporal } from '../../support/temporal/temporal.js'
-import { waitUntil } from '../../support/wait.js'
+import { NoderollClient, type RolloutReport } from '../../../src/client/index.ts'
+import { exposition } from '../../../src/worker/metrics/exposition.ts'
+import { WorkflowReader } from '../../../src/worker/metrics/workflow-reader.ts'
+import { startReceiver } from '../../support/endpoints/receiver.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { startTemporal } from '../../support/temporal/temporal.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 it('notifications, metrics and the report cover all runs of a rollout', async () => {
   const temporal = await startTemporal({

@@ -1,14 +1,14 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { headline } from '../../../src/core/monitoring/headline.js'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { timelineOf, untilHold } from '../../support/steering/holds.js'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { headline } from '../../../src/core/monitoring/headline.ts'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { timelineOf, untilHold } from '../../support/steering/holds.ts'
 
 const pools = { worker: { offering: 'large' } }
 const CANARY = { nodes: 1, soak: '1s', ignoreWindows: true }

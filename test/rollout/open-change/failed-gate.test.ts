@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
-import { outcomeOf } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.ts'
+import { outcomeOf } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const pools = { worker: { offering: 'large' } }
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
-import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.js'
-import { stopMachine } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.ts'
+import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.ts'
+import { stopMachine } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const pools = { worker: { offering: 'large' } }
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { labelNodes } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { A, B } from '../../support/rollout/story-world.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { labelNodes } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { A, B } from '../../support/rollout/story-world.ts'
 
 const APPROVAL = { approval: true, approvalTimeout: '1s' }
 

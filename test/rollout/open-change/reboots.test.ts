@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { failure } from '../../../src/api/failures.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
+import { failure } from '../../../src/api/failures.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
 
 const pools = { worker: {} }
 const REBOOT = { pools, reboot: true }

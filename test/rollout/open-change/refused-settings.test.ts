@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { offerings } from '../../support/open-change/bad-change.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
+import { offerings } from '../../support/open-change/bad-change.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
 
 const LARGE = { pools: { worker: { offering: 'large' } } }
 const REFUSED = { kind: 'status', status: 400, message: 'not for this machine' } as const

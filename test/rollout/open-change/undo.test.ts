@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
-import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { beforeNth, serving } from '../../support/rollout/workloads.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { beforeNth, serving } from '../../support/rollout/workloads.ts'
 
 const LARGE = { pools: { worker: { offering: 'large' } } }
 const HUGE = { pools: { worker: { offering: 'huge' } } }

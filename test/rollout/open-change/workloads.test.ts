@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
-import { leftOpenBy, openChangesOf, sayEnd } from '../../support/open-change/ends.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { serving } from '../../support/rollout/workloads.js'
+import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.ts'
+import { leftOpenBy, openChangesOf, sayEnd } from '../../support/open-change/ends.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf, stopped } from '../../support/rollout/jobs.ts'
+import { serving } from '../../support/rollout/workloads.ts'
 
 const pools = { worker: { offering: 'large' } }
 

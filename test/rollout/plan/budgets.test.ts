@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { notesOf, withSentences } from '../../support/plan-sentences.js'
-import { batchesOf } from '../../support/rollout/batch-history.js'
-import { labelNodes } from '../../support/rollout/batch-nodes.js'
-import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { untilHold } from '../../support/steering/holds.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { notesOf, withSentences } from '../../support/plan-sentences.ts'
+import { batchesOf } from '../../support/rollout/batch-history.ts'
+import { labelNodes } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { untilHold } from '../../support/steering/holds.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
   it('CKS-09, CKS-16 drains nodes one after the other if their shared budget allows one eviction, and other nodes take their places', async () => {

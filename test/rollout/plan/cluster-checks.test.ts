@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { standIn } from '../../support/kubernetes/stand-in.js'
-import { warningsOf } from '../../support/plan-sentences.js'
-import { answer } from '../../support/proxy.js'
-import { stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { addBarePod } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { standIn } from '../../support/kubernetes/stand-in.ts'
+import { warningsOf } from '../../support/plan-sentences.ts'
+import { answer } from '../../support/proxy.ts'
+import { stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { addBarePod } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const LARGE = { offering: 'large' }
 

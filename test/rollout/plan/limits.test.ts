@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { secondsOf } from '../../support/rollout/batch-history.js'
-import { expectAsFound, found, isCordoned, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { secondsOf } from '../../support/rollout/batch-history.ts'
+import { expectAsFound, found, isCordoned, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import { NODES } from '../../support/kubernetes/bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf } from '../../support/rollout/jobs.js'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import { NODES } from '../../support/kubernetes/bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf } from '../../support/rollout/jobs.ts'
 
 describeRollout('the plan for MicroK8s', {}, (bed) => {
   it('names the control nodes that it takes down, and refuses nothing', async () => {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { answer } from '../../support/proxy.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { nodesOf } from '../../support/rollout/drain-shell.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { installDriver } from '../../support/rollout/own-driver.js'
-import { place } from '../../support/rollout/placed-pods.js'
+import { answer } from '../../support/proxy.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { nodesOf } from '../../support/rollout/drain-shell.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { installDriver } from '../../support/rollout/own-driver.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
 
 describeRollout('a login that sees too little', { proxy: true }, (bed) => {
   it.each([

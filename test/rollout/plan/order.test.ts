@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { notesOf } from '../../support/plan-sentences.js'
-import { AvailabilityWatch, cordon, isCordoned, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { notesOf } from '../../support/plan-sentences.ts'
+import { AvailabilityWatch, cordon, isCordoned, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const ETCD = { select: { machines: ['e-1', 'e-2', 'e-3'] }, offering: 'large' }
 

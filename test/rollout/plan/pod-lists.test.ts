@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { answer } from '../../support/proxy.js'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { answer } from '../../support/proxy.ts'
+import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 /** Full pages would hold 25,000 pods. */
 const EMPTY_PAGES = 50

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { SimulatedEtcdMember } from '../../../simulation/cloud/cloud-state.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { answer } from '../../support/proxy.js'
+import type { SimulatedEtcdMember } from '../../../simulation/cloud/cloud-state.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { answer } from '../../support/proxy.ts'
 import {
   AvailabilityWatch,
   behindProxy,
@@ -11,9 +11,9 @@ import {
   patchNode,
   resizeByHand,
   untilReadiness,
-} from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { control: { offering: 'large' } } }

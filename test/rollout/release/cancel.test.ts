@@ -1,14 +1,14 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
-import { HEARTBEAT_HELD_SECONDS } from '../../../src/api/timing.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { stepsOpenAt } from '../../support/rollout/batch-history.js'
-import { expectAsFound, type Found, found, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.ts'
+import { HEARTBEAT_HELD_SECONDS } from '../../../src/api/timing.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { stepsOpenAt } from '../../support/rollout/batch-history.ts'
+import { expectAsFound, type Found, found, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 /**
  * The longest time until an activity notices a cancellation. Temporal reports a cancellation in the response to a

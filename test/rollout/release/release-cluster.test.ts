@@ -1,13 +1,13 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { addLateBarePod } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { release, releaseAgain, storedWorkers } from '../../support/rollout/releases.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { writesSince } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { addLateBarePod } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { release, releaseAgain, storedWorkers } from '../../support/rollout/releases.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { writesSince } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LARGE = { worker: { offering: 'large' } } as const
 

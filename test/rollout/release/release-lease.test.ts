@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { answer, pass } from '../../support/proxy.js'
-import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { endOfRelease, GONE, marksLeft, release, releaseAgain, storedWorkers } from '../../support/rollout/releases.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { pausedRollout, writesSince } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
+import { answer, pass } from '../../support/proxy.ts'
+import { patchNode } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { endOfRelease, GONE, marksLeft, release, releaseAgain, storedWorkers } from '../../support/rollout/releases.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { pausedRollout, writesSince } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
 
 const LARGE = { worker: { offering: 'large' } } as const
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases'

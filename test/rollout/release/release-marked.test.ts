@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
-import { patchNode, untilReadiness } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { DISRUPT, marksLeft, release, releaseAgain } from '../../support/rollout/releases.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { makeNotReady } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.ts'
+import { patchNode, untilReadiness } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { DISRUPT, marksLeft, release, releaseAgain } from '../../support/rollout/releases.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { makeNotReady } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
 
 useTimeSkipping()
 

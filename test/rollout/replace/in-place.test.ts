@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { D4 } from '../../support/azure/azure-bed.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { withSentences } from '../../support/plan-sentences.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { D4 } from '../../support/azure/azure-bed.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { withSentences } from '../../support/plan-sentences.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('a change of scale set instances in place', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { ArmClusterOptions } from '../../../simulation/arm/arm-cluster.js'
-import { AZURE_CACHE_MS } from '../../../simulation/kubelets/cloud-controller.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ArmClusterOptions } from '../../../simulation/arm/arm-cluster.ts'
+import { AZURE_CACHE_MS } from '../../../simulation/kubelets/cloud-controller.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('Nodes that stay after the deletion of their instances', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { serving } from '../../support/rollout/workloads.js'
-import { startOldPool } from '../../support/strategies/strategy-bed.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { serving } from '../../support/rollout/workloads.ts'
+import { startOldPool } from '../../support/strategies/strategy-bed.ts'
 
 describeRollout('a pod that keeps returning to its old machine', {}, (bed) => {
   it('runs again before the replacement is done', async () => {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { sentencesOf } from '../../../src/core/findings/lists.js'
-import { D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf } from '../../support/rollout/jobs.js'
+import { sentencesOf } from '../../../src/core/findings/lists.ts'
+import { D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf } from '../../support/rollout/jobs.ts'
 
 describeRollout('the model of a scale set', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.js'
-import { D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.ts'
+import { D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const SECOND = 'Standard_DS2_v2'
 const error = { code: 'AllocationFailed', message: 'We do not have sufficient capacity.' }

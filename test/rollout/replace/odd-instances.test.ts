@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const SHORT = { machineTimeout: '5s', verify: { timeout: '1s', settle: 0 } }
 

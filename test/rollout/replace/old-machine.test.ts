@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { place, readyAfter } from '../../support/rollout/placed-pods.js'
-import { setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { variants } from '../../support/run/variants.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { place, readyAfter } from '../../support/rollout/placed-pods.ts'
+import { setReady, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { variants } from '../../support/run/variants.ts'
 
 describeRollout('the old machine of a replacement', {}, (bed) => {
   const azure = new ScaleSetBed(bed)

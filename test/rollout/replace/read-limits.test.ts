@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { progressQuery } from '../../../src/api/messages.js'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { progressQuery } from '../../../src/api/messages.ts'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 /** The simulated time runs 40 times as fast as the real time. */
 const minuteMs = 1_500

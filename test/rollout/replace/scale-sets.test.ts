@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a replacement in different scale sets', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { D4 } from '../../support/azure/azure-bed.js'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { D4 } from '../../support/azure/azure-bed.ts'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('the settings of a pool whose machines noderoll replaces', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER } from '../../support/rollout/rollout-bed.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER } from '../../support/rollout/rollout-bed.ts'
 
 const REPLACE = { pools: { worker: {} } }
 const SHORT = { ...REPLACE, verify: { timeout: '2s', settle: 0 } }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
 describeRollout('the replacement of scale set instances', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

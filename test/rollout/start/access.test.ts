@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { TEST_ACCESS } from '../../support/rollout/access.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import { TEST_ACCESS } from '../../support/rollout/access.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const LARGE = { worker: { offering: 'large' } } as const
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { answer } from '../../support/proxy.js'
-import { expectAsFound, found } from '../../support/rollout/batch-nodes.js'
-import { addBarePod } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { answer } from '../../support/proxy.ts'
+import { expectAsFound, found } from '../../support/rollout/batch-nodes.ts'
+import { addBarePod } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 describeRollout('a missing permission', { proxy: true }, (bed) => {
   function forbids(verb: string, resource: string) {

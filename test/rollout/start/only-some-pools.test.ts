@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { ClusterStatus, PlanReport } from '../../../src/api/activities.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned, patchNode } from '../../support/rollout/batch-nodes.js'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksLeft } from '../../support/rollout/releases.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { nodeWritesSince, storedSettings } from '../../support/rollout/story-world.js'
-import { waitUntil } from '../../support/wait.js'
+import type { ClusterStatus, PlanReport } from '../../../src/api/activities.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isCordoned, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksLeft } from '../../support/rollout/releases.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { nodeWritesSince, storedSettings } from '../../support/rollout/story-world.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout of selected pools', { keepsWorker: true }, (bed) => {
   /** Starts a cluster whose worker nodes still differ from the stored settings, as after a cancelled rollout. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 import {
   A,
   makeNotReady,
@@ -9,7 +9,7 @@ import {
   pausedRollout,
   storedSettings,
   writesSince,
-} from '../../support/rollout/story-world.js'
+} from '../../support/rollout/story-world.ts'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
-import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.js'
-import { waitUntil } from '../../support/wait.js'
+import { RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { pausedRollout } from '../../support/rollout/story-world.ts'
+import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const run = promisify(execFile)
 

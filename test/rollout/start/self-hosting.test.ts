@@ -1,11 +1,11 @@
 import { afterEach, expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { found, isCordoned } from '../../support/rollout/batch-nodes.js'
-import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
-import { WorkerPods } from '../../support/rollout/worker-pods.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { found, isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { WorkerPods } from '../../support/rollout/worker-pods.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout whose worker runs in the same cluster', {}, (bed) => {
   let workers: WorkerPods

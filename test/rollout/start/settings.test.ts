@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { expectAsFound, found, resizeByHand } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { A, B, nodeWritesSince, storedSettings, writesSince } from '../../support/rollout/story-world.js'
-import { waitUntil } from '../../support/wait.js'
+import { expectAsFound, found, resizeByHand } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { A, B, nodeWritesSince, storedSettings, writesSince } from '../../support/rollout/story-world.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => {
   const machine = (name: string) => bed.cluster.cloud.machine(name)

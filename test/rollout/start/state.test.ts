@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { answer, type ProxiedRequest, pass } from '../../support/proxy.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
-import { nodeWritesSince, pausedRollout, storedSettings, writesSince } from '../../support/rollout/story-world.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
+import { answer, type ProxiedRequest, pass } from '../../support/proxy.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
+import { nodeWritesSince, pausedRollout, storedSettings, writesSince } from '../../support/rollout/story-world.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
 
 const CONFIG_MAP = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 const WORKFLOW_ID = `cluster-rollout/${CLUSTER}`

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.js'
-import { notesOf, warningsOf } from '../../support/plan-sentences.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { untilHold } from '../../support/steering/holds.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { type Prometheus, startPrometheus } from '../../support/endpoints/prometheus.ts'
+import { notesOf, warningsOf } from '../../support/plan-sentences.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { untilHold } from '../../support/steering/holds.ts'
 
 const pools = { worker: { offering: 'large' } }
 const latest = (metric: string): string => `last_over_time(${metric}[1h])`

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type Receiver, startReceiver } from '../../support/endpoints/receiver.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { type Receiver, startReceiver } from '../../support/endpoints/receiver.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 
 const hooks = { beforeDrain: 'storage', afterVerify: 'storage' }
 const SPEC = { pools: { worker: { offering: 'large' } }, hooks }

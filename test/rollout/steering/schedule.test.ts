@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { NoderollClient } from '../../../src/client/noderoll-client.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { untilHold } from '../../support/steering/holds.js'
-import { waitUntil } from '../../support/wait.js'
+import { NoderollClient } from '../../../src/client/noderoll-client.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { untilHold } from '../../support/steering/holds.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 async function documentedArguments(taskQueue: string): Promise<string[]> {
   const page = await readFile(new URL('../../../docs/temporal.md', import.meta.url), 'utf8')

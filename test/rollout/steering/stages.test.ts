@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned, isReady, patchNode } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { useTimeSkipping } from '../../support/run/parts.js'
-import { timelineOf } from '../../support/steering/holds.js'
-import { waitUntil } from '../../support/wait.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isCordoned, isReady, patchNode } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { useTimeSkipping } from '../../support/run/parts.ts'
+import { timelineOf } from '../../support/steering/holds.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const HOUR_MS = 3_600_000
 const worker = { offering: 'large', maxUnavailable: 3 }

@@ -1,11 +1,11 @@
 import { Client } from '@temporalio/client'
 import type { Payload } from '@temporalio/common'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
-import { NoderollClient } from '../../../src/client/index.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
-import { TemporalProxy } from '../../support/temporal/temporal-proxy.js'
-import { commandsFor, outOfService, RESIZE, rollUntilOff } from './scenes.js'
+import { NoderollClient } from '../../../src/client/index.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { pausedRollout } from '../../support/rollout/story-world.ts'
+import { TemporalProxy } from '../../support/temporal/temporal-proxy.ts'
+import { commandsFor, outOfService, RESIZE, rollUntilOff } from './scenes.ts'
 
 const CANCELLED = { kind: 'completed', result: { outcome: 'cancelled' } }
 

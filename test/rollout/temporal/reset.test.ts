@@ -1,11 +1,11 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { beforeEach, expect, it } from 'vitest'
-import { NoderollClient } from '../../../src/client/index.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { REBOOT } from '../../support/rollout/tied-pods.js'
-import { resetBefore } from '../../support/temporal/reset.js'
-import { stockShell } from '../../support/temporal/stock-shell.js'
-import { commandsFor, outOfService, RESIZE, rollUntilOff, stops } from './scenes.js'
+import { NoderollClient } from '../../../src/client/index.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { REBOOT } from '../../support/rollout/tied-pods.ts'
+import { resetBefore } from '../../support/temporal/reset.ts'
+import { stockShell } from '../../support/temporal/stock-shell.ts'
+import { commandsFor, outOfService, RESIZE, rollUntilOff, stops } from './scenes.ts'
 
 const DONE = { kind: 'completed', result: { outcome: 'done', state: 'Running' } }
 const SOON = { timeout: 45_000, interval: 200 }

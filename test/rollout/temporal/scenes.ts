@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { onTestFinished } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { CommandBed } from '../../support/rollout/command.js'
-import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { CommandBed } from '../../support/rollout/command.ts'
+import type { RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 export const RESIZE = { pools: { worker: { offering: 'large' } }, batchTimeout: '20m', machineTimeout: '2m' } as const
 

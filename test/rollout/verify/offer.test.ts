@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { KubeletScript } from '../../../simulation/kubelets/kubelet-script.js'
-import { GPU } from '../../support/offers.js'
-import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { isCordoned, labelNodes } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
-import { beforeNth, serving, setReady } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { KubeletScript } from '../../../simulation/kubelets/kubelet-script.ts'
+import { GPU } from '../../support/offers.ts'
+import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { isCordoned, labelNodes } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { stopped } from '../../support/rollout/jobs.ts'
+import { beforeNth, serving, setReady } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const REBOOT = { pools: { worker: {} }, reboot: true }
 const SHORT = { verify: { timeout: '3s', settle: 0 } }

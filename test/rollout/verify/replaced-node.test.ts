@@ -7,11 +7,11 @@ import {
   nodeWrites,
   openTooEarly,
   patchNode,
-} from '../../support/rollout/batch-nodes.js'
-import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf, type Node } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { marksOf, type Node } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a Node that is replaced or changed during its rollout', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
-import { eventsOn, untilEvent } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { aVolume, onlyWhere } from '../../support/rollout/local-volumes.js'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
+import { eventsOn, untilEvent } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { aVolume, onlyWhere } from '../../support/rollout/local-volumes.ts'
 
 const LABEL = 'node.kubernetes.io/instance-type'
 const TO_HUGE = { pools: { worker: { offering: 'huge' } } }

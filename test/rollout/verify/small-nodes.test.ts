@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { commandsFor } from '../../support/rollout/run-commands.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { commandsFor } from '../../support/rollout/run-commands.ts'
 
 describeRollout('a node that has not noticed the hot-plug of its machine', {}, (bed) => {
   it('is named, and the job is complete only after the printed command', async () => {

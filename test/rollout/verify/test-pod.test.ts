@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest'
-import { testPodManifest } from '../../../src/providers/kubernetes/test-pod/manifest.js'
-import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { labelNodes } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { planOf } from '../../support/rollout/jobs.js'
-import { allowTestPod } from '../../support/rollout/test-pod-role.js'
+import { testPodManifest } from '../../../src/providers/kubernetes/test-pod/manifest.ts'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
+import { labelNodes } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { planOf } from '../../support/rollout/jobs.ts'
+import { allowTestPod } from '../../support/rollout/test-pod-role.ts'
 import {
   cordonedOf,
   cutOffFirstNode,
   describeCutOffNodes,
   testPodsOf,
   WITH_TEST_POD,
-} from '../../support/strategies/cut-off-nodes.js'
-import { startOldPool } from '../../support/strategies/strategy-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/strategies/cut-off-nodes.ts'
+import { startOldPool } from '../../support/strategies/strategy-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 // test/real/ssh/bad-nodes.test.ts has `services`.
 for (const way of ['restart', 'reimage', 'replace', 'replace without surge'] as const) describeCutOffNodes(way)

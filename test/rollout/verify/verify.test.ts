@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { SLACK_SECONDS } from '../../../src/workflows/steps.js'
-import { pass } from '../../support/proxy.js'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { SLACK_SECONDS } from '../../../src/workflows/steps.ts'
+import { pass } from '../../support/proxy.ts'
 import {
   behindProxy,
   eventsOn,
@@ -10,11 +10,11 @@ import {
   NodeWatch,
   nodeWrites,
   openTooEarly,
-} from '../../support/rollout/batch-nodes.js'
-import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import type { Node } from '../../support/rollout/rollout-bed.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/rollout/batch-nodes.ts'
+import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import type { Node } from '../../support/rollout/rollout-bed.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

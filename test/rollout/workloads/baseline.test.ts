@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { answer } from '../../support/proxy.js'
-import { cordon } from '../../support/rollout/batch-nodes.js'
-import { PODS, podsOf } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
-import { untilEstablished } from '../../support/rollout/workloads.js'
-import { BED, Living, RESIZE } from '../living/living.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { answer } from '../../support/proxy.ts'
+import { cordon } from '../../support/rollout/batch-nodes.ts'
+import { PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.ts'
+import { untilEstablished } from '../../support/rollout/workloads.ts'
+import { BED, Living, RESIZE } from '../living/living.ts'
 
 describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
   const ops = new Living(bed)

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { withSentences } from '../../support/plan-sentences.js'
-import { answer } from '../../support/proxy.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { readyAfter } from '../../support/rollout/placed-pods.js'
-import { DEPLOYMENTS, NEVER_READY, runSlowDeployment, serving, setReady } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { withSentences } from '../../support/plan-sentences.ts'
+import { answer } from '../../support/proxy.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { readyAfter } from '../../support/rollout/placed-pods.ts'
+import { DEPLOYMENTS, NEVER_READY, runSlowDeployment, serving, setReady } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
 const DATABASE = { apiVersion: 'example.com/v1', kind: 'Database', name: 'owner', uid: 'owner' }

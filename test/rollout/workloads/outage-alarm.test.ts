@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { PATIENT, startWorkerOf } from '../../compatibility/upgrade-bed.js'
-import { startReceiver } from '../../support/endpoints/receiver.js'
-import { outcomeOf } from '../../support/open-change/ends.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { untilHold } from '../../support/steering/holds.js'
-import { waitUntil } from '../../support/wait.js'
+import { PATIENT, startWorkerOf } from '../../compatibility/upgrade-bed.ts'
+import { startReceiver } from '../../support/endpoints/receiver.ts'
+import { outcomeOf } from '../../support/open-change/ends.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { untilHold } from '../../support/steering/holds.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the watch for outages', {}, (bed) => {
   it('leaves a worker that stops, continues on the next, and rests in a pause', async () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { useNewImage } from '../../support/azure/new-image.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth, runSlowDeployment } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import { useNewImage } from '../../support/azure/new-image.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.ts'
+import { runWorkload } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { beforeNth, runSlowDeployment } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
 const IMPATIENT = { ...RESIZE, workloads: { timeout: '1s' } }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import type { PlanReport } from '../../../src/api/activities.js'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { D2, D4 } from '../../support/azure/azure-bed.js'
-import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { isCordoned } from '../../support/rollout/batch-nodes.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { DEPLOYMENTS, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
-import { variants } from '../../support/run/variants.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { D2, D4 } from '../../support/azure/azure-bed.ts'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
+import { isCordoned } from '../../support/rollout/batch-nodes.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { DEPLOYMENTS, serving, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { variants } from '../../support/run/variants.ts'
 
 const SHRINK = { pools: { worker: { offering: 'small' } } }
 const STOPPED = { type: 'PreflightFailed', message: expect.stringMatching(/no node has room for .*default\/web/) }

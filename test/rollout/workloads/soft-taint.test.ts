@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { AVOID_TAINT } from '../../../src/core/marks/avoid.js'
-import { PODS } from '../../support/rollout/batch-pods.js'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { waitUntil } from '../../support/wait.js'
+import { AVOID_TAINT } from '../../../src/core/marks/avoid.ts'
+import { PODS } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const HOST = 'kubernetes.io/hostname'
 const preference = { matchExpressions: [{ key: HOST, operator: 'In', values: ['w-1'] }] }

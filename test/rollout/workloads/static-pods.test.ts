@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { crashingAfter, hasCrashedAgain } from '../../support/rollout/pod-faults.js'
-import { beforeNth } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
-import { BED, Living } from '../living/living.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { crashingAfter, hasCrashedAgain } from '../../support/rollout/pod-faults.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { BED, Living } from '../living/living.ts'
 
 const REBOOT = { pools: { control: {} }, reboot: true }
 const LOOP = /static pod kube-system\/kube-scheduler has crashed/

@@ -1,8 +1,8 @@
 import { Agent, fetch } from 'undici'
 import { afterEach, describe, expect, it } from 'vitest'
-import { ArmCloud, type ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
-import { addVm, GROUP, REGION, SKUS } from '../../support/azure/stand-in.js'
-import { waitUntil } from '../../support/wait.js'
+import { ArmCloud, type ArmCloudOptions } from '../../../simulation/arm/arm-cloud.ts'
+import { addVm, GROUP, REGION, SKUS } from '../../support/azure/stand-in.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 const D4 = 'Standard_D4s_v3'
 

@@ -1,5 +1,5 @@
 import { ComputeManagementClient } from '@azure/arm-compute'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
 
 /** Makes the Azure SDK poll operations often, so that tests are fast. */
 export const OFTEN = { updateIntervalInMs: 10 }

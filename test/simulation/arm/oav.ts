@@ -1,9 +1,9 @@
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { ArmRequest } from '../../../simulation/arm/arm-log.js'
-import { SCALE_SET_CALLS } from '../../../simulation/arm/scale-sets/scale-set-calls.js'
-import { installOav } from './tools.js'
+import type { ArmRequest } from '../../../simulation/arm/arm-log.ts'
+import { SCALE_SET_CALLS } from '../../../simulation/arm/scale-sets/scale-set-calls.ts'
+import { installOav } from './tools.ts'
 
 const VALIDATED_VERSION = '2024-07-01'
 

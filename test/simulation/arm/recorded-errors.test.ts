@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { Agent, fetch } from 'undici'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { REGION, SKUS } from '../../support/azure/stand-in.js'
+import { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import { REGION, SKUS } from '../../support/azure/stand-in.ts'
 
 interface Recorded {
   readonly title: string

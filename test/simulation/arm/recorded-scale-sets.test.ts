@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { Agent, fetch } from 'undici'
 import { afterEach, describe, expect, it } from 'vitest'
-import { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { Interaction } from './recordings.js'
-import { RECORDED_SIZES, replay } from './replay.js'
+import { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { Interaction } from './recordings.ts'
+import { RECORDED_SIZES, replay } from './replay.ts'
 
 const SUBSCRIPTION = '00000000-0000-0000-0000-000000000000'
 const RG = 'rg-1'

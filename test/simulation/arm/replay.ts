@@ -1,8 +1,8 @@
 import { Agent, fetch } from 'undici'
 import { expect } from 'vitest'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { ArmSku } from '../../../simulation/arm/arm-skus.js'
-import { fields, type Interaction, keysOf, recording, SOMETIMES } from './recordings.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
+import type { ArmSku } from '../../../simulation/arm/arm-skus.ts'
+import { fields, type Interaction, keysOf, recording, SOMETIMES } from './recordings.ts'
 
 /** The VM sizes in the recordings, with the properties that the simulated API needs. */
 export const RECORDED_SIZES: ArmSku[] = [

@@ -1,9 +1,9 @@
 import type { ComputeManagementClient, VirtualMachineScaleSetVM } from '@azure/arm-compute'
 import { afterEach, describe, expect, it } from 'vitest'
-import { ArmCloud, type ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
-import type { NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.js'
-import { waitUntil } from '../../support/wait.js'
-import { allOf, computeClient, OFTEN } from './compute-client.js'
+import { ArmCloud, type ArmCloudOptions } from '../../../simulation/arm/arm-cloud.ts'
+import type { NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { allOf, computeClient, OFTEN } from './compute-client.ts'
 
 const GROUP = 'rg-nodes'
 const POOL = 'workers'

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { grantNoderoll } from '../../support/kubernetes/bed.js'
-import { waitUntil } from '../../support/wait.js'
-import { BUDGETS, NODES, onBoth, PODS } from './conformance.js'
+import { grantNoderoll } from '../../support/kubernetes/bed.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { BUDGETS, NODES, onBoth, PODS } from './conformance.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases'
 const MAPS = '/api/v1/namespaces/kube-system/configmaps'

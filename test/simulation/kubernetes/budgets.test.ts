@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { BUDGETS, CONTAINER, conditionOf, onBoth, WORKLOADS } from './conformance.js'
+import { BUDGETS, CONTAINER, conditionOf, onBoth, WORKLOADS } from './conformance.ts'
 
 onBoth('PodDisruptionBudgets', (cluster) => {
   beforeEach(async () => {

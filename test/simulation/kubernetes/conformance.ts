@@ -1,16 +1,16 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe } from 'vitest'
-import type { CallOptions, KubeAnswer, KubeObject } from '../../../simulation/kube-api.js'
-import { cleanCluster } from '../../support/kubernetes/clean.js'
-import type { ControlPlaneClient } from '../../support/kubernetes/control-plane.js'
+import type { CallOptions, KubeAnswer, KubeObject } from '../../../simulation/kube-api.ts'
+import { cleanCluster } from '../../support/kubernetes/clean.ts'
+import type { ControlPlaneClient } from '../../support/kubernetes/control-plane.ts'
 import {
   type ControlPlanePart,
   embeddedControlPlane,
   onlyEmbedded,
-} from '../../support/kubernetes/embedded-control-plane.js'
-import { reportedNow } from '../../support/kubernetes/heartbeat.js'
-import { realControlPlane } from '../../support/run/parts.js'
-import { waitUntil } from '../../support/wait.js'
+} from '../../support/kubernetes/embedded-control-plane.ts'
+import { reportedNow } from '../../support/kubernetes/heartbeat.ts'
+import { realControlPlane } from '../../support/run/parts.ts'
+import { waitUntil } from '../../support/wait.ts'
 
 export const NODES = '/api/v1/nodes'
 export const BUDGETS = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'

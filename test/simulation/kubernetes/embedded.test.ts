@@ -2,16 +2,16 @@ import { readFile } from 'node:fs/promises'
 import { AppsV1Api, CoreV1Api, KubeConfig, Watch } from '@kubernetes/client-node'
 import { afterEach, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'
-import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
+import { KubeApi, type KubeObject } from '../../../simulation/kube-api.ts'
+import { CertificateAuthority } from '../../../simulation/kubernetes/certificate.ts'
 import {
   type EmbeddedKubernetes,
   type EmbeddedKubernetesOptions,
   startEmbeddedKubernetes,
-} from '../../../simulation/kubernetes/embedded-kubernetes.js'
-import { freePort } from '../../support/run/ports.js'
-import { waitUntil } from '../../support/wait.js'
-import { NODES } from './conformance.js'
+} from '../../../simulation/kubernetes/embedded-kubernetes.ts'
+import { freePort } from '../../support/run/ports.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { NODES } from './conformance.ts'
 
 const RBAC_FILE = new URL('../../../deploy/rbac.yaml', import.meta.url)
 

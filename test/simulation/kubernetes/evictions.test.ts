@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { BUDGETS, conditionOf, onBoth, PODS } from './conformance.js'
+import { BUDGETS, conditionOf, onBoth, PODS } from './conformance.ts'
 
 const REFUSED = "Cannot evict pod as it would violate the pod's disruption budget."
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { waitUntil } from '../../support/wait.js'
-import { CONTAINER, conditionOf, NODES, onBoth, PODS } from './conformance.js'
+import { waitUntil } from '../../support/wait.ts'
+import { CONTAINER, conditionOf, NODES, onBoth, PODS } from './conformance.ts'
 
 onBoth('outages of the control plane', (cluster) => {
   afterEach(async () => {

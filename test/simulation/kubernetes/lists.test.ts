@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import type { KubeAnswer, KubeObject } from '../../../simulation/kube-api.js'
-import { NODES, onBoth, PODS } from './conformance.js'
+import type { KubeAnswer, KubeObject } from '../../../simulation/kube-api.ts'
+import { NODES, onBoth, PODS } from './conformance.ts'
 
 const MAPS = '/api/v1/NS/configmaps'
 

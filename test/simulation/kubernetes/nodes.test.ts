@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { reportedNow } from '../../support/kubernetes/heartbeat.js'
-import { hasTaint, NODES, onBoth } from './conformance.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { reportedNow } from '../../support/kubernetes/heartbeat.ts'
+import { hasTaint, NODES, onBoth } from './conformance.ts'
 
 const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable'
 

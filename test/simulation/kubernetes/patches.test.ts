@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { APPLY, CONTAINER, JSON_PATCH, MERGE, NODES, onBoth, STRATEGIC, WORKLOADS } from './conformance.js'
+import { APPLY, CONTAINER, JSON_PATCH, MERGE, NODES, onBoth, STRATEGIC, WORKLOADS } from './conformance.ts'
 
 const MAPS = '/api/v1/NS/configmaps'
 const INVALID_PATCH = {

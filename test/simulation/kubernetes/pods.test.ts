@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { waitUntil } from '../../support/wait.js'
-import { CONTAINER, conditionOf, onBoth, PODS } from './conformance.js'
+import { waitUntil } from '../../support/wait.ts'
+import { CONTAINER, conditionOf, onBoth, PODS } from './conformance.ts'
 
 onBoth('pods', (cluster) => {
   beforeEach(async () => {

@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest'
-import { onBoth } from './conformance.js'
+import { onBoth } from './conformance.ts'
 
 const MAPS = '/api/v1/NS/configmaps'
 const LEASES = '/apis/coordination.k8s.io/v1/NS/leases'

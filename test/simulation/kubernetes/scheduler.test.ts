@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest'
-import { aVolume, onlyWhere } from '../../support/rollout/local-volumes.js'
-import { CONTAINER, conditionOf, NODES, onBoth, PODS } from './conformance.js'
-import { bound, count, LABELS, namesOf, nodesOf, workloadPods } from './workload-pods.js'
+import { aVolume, onlyWhere } from '../../support/rollout/local-volumes.ts'
+import { CONTAINER, conditionOf, NODES, onBoth, PODS } from './conformance.ts'
+import { bound, count, LABELS, namesOf, nodesOf, workloadPods } from './workload-pods.ts'
 
 onBoth('the scheduler', (cluster) => {
   beforeEach(async () => {

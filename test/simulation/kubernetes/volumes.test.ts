@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { type ClusterUnderTest, onBoth } from './conformance.js'
+import { type ClusterUnderTest, onBoth } from './conformance.ts'
 
 const ATTACHMENTS = '/apis/storage.k8s.io/v1/volumeattachments'
 const CLAIMS = '/api/v1/NS/persistentvolumeclaims'

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../../support/wait.js'
-import { type ClusterUnderTest, onBoth } from './conformance.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { type ClusterUnderTest, onBoth } from './conformance.ts'
 
 const MAPS = '/api/v1/NS/configmaps'
 

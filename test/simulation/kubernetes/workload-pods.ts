@@ -1,6 +1,6 @@
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../../support/wait.js'
-import { type ClusterUnderTest, CONTAINER, PODS, WORKLOADS } from './conformance.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { type ClusterUnderTest, CONTAINER, PODS, WORKLOADS } from './conformance.ts'
 
 export const LABELS = { app: 'web' }
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../../support/wait.js'
-import { CONTAINER, conditionOf, onBoth, PODS, WORKLOADS } from './conformance.js'
-import { count, LABELS, namesOf, nodesOf, workloadPods } from './workload-pods.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../../support/wait.ts'
+import { CONTAINER, conditionOf, onBoth, PODS, WORKLOADS } from './conformance.ts'
+import { count, LABELS, namesOf, nodesOf, workloadPods } from './workload-pods.ts'
 
 onBoth('workloads', (cluster) => {
   beforeEach(async () => {

@@ -1,14 +1,14 @@
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import type { ClusterStatus } from '../../../src/api/activities.js'
-import type { RolloutResult } from '../../../src/api/results.js'
-import { resultText } from '../../../src/cli/output/result-text.js'
-import { statusText } from '../../../src/cli/output/status-text.js'
-import { play } from '../case.js'
-import { DNS } from '../draw-test-pod.js'
-import { Player } from '../player.js'
-import type { App, End, LifeEvent, Run, Story } from '../story.js'
-import { UNHEALTHY } from './words.js'
+import type { ClusterStatus } from '../../../src/api/activities.ts'
+import type { RolloutResult } from '../../../src/api/results.ts'
+import { resultText } from '../../../src/cli/output/result-text.ts'
+import { statusText } from '../../../src/cli/output/status-text.ts'
+import { play } from '../case.ts'
+import { DNS } from '../draw-test-pod.ts'
+import { Player } from '../player.ts'
+import type { App, End, LifeEvent, Run, Story } from '../story.ts'
+import { UNHEALTHY } from './words.ts'
 
 const LOCAL_DB: App = { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1', volume: 'ReadWriteOnce' }
 const BAD_AGENT: Story = {

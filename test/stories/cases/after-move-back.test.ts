@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
 
 const app = { name: 'app', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
 const other = { name: 'other', on: ['w-1', 'w-2', 'w-3', 'w-3'] }

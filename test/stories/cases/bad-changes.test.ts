@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { EVICTS_FIRST, NO_TEST_POD, play } from '../case.js'
-import type { App } from '../story.js'
-import { ALL, saying, UNHEALTHY } from './words.js'
+import { EVICTS_FIRST, NO_TEST_POD, play } from '../case.ts'
+import type { App } from '../story.ts'
+import { ALL, saying, UNHEALTHY } from './words.ts'
 
 const bad = { symptom: 'crash', app: 'web' } as const
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
-import { firstDifference, type Outcome, outcomeOf, setbacks } from '../comparison.js'
-import { storyOf } from '../draw.js'
-import { upTo } from '../in-threads.js'
-import { worseSteps } from '../year/compare-years.js'
-import type { After, Year } from '../year/step.js'
+import { play } from '../case.ts'
+import { firstDifference, type Outcome, outcomeOf, setbacks } from '../comparison.ts'
+import { storyOf } from '../draw.ts'
+import { upTo } from '../in-threads.ts'
+import { worseSteps } from '../year/compare-years.ts'
+import type { After, Year } from '../year/step.ts'
 
 const [STOP, DONE] = [
   { type: 'VerifyFailed', why: 'w-1 is broken' },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App } from '../story.js'
-import { CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import type { App } from '../story.ts'
+import { CANARY, REBOOT, saying, UNHEALTHY } from './words.ts'
 
 /** Each pod is Ready for ten seconds. */
 const bad = { symptom: 10, app: 'web' }

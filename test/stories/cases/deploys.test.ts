@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App } from '../story.js'
-import { ALL, saying, UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import type { App } from '../story.ts'
+import { ALL, saying, UNHEALTHY } from './words.ts'
 
 const WEB: App = { name: 'web', replicas: 4, prefers: 'w-1' }
 

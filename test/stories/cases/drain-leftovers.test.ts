@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { drainVerdictLines, sayDrained } from '../../../src/core/remedies/of-drain.js'
-import { playDrains } from '../drain/case.js'
-import { DrainPlayer } from '../drain/player.js'
-import { type DrainStep, MOVE, newPool } from '../drain/story.js'
-import { DNS } from '../draw-test-pod.js'
-import { ALL, saying } from './words.js'
+import { drainVerdictLines, sayDrained } from '../../../src/core/remedies/of-drain.ts'
+import { playDrains } from '../drain/case.ts'
+import { DrainPlayer } from '../drain/player.ts'
+import { type DrainStep, MOVE, newPool } from '../drain/story.ts'
+import { DNS } from '../draw-test-pod.ts'
+import { ALL, saying } from './words.ts'
 
 const WEB = { name: 'web', on: ALL }
 const move: DrainStep = { do: 'drain', asked: { ...MOVE, soak: '10s' } }

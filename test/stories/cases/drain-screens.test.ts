@@ -2,16 +2,16 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { drainStatusText } from '../../../src/cli/output/drain-status-text.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { foldLines, rowsOf } from '../../../src/cli/output/layout.js'
-import { planQuestion } from '../../../src/cli/output/plan-summary.js'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import { failureText, resultText } from '../../../src/cli/output/result-text.js'
-import { warningsOf } from '../../support/plan-sentences.js'
-import { playDrains } from '../drain/case.js'
-import { type Asked, commandOf, type DrainStory, MOVE, newPool } from '../drain/story.js'
-import { DNS } from '../draw-test-pod.js'
+import { drainStatusText } from '../../../src/cli/output/drain-status-text.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { foldLines, rowsOf } from '../../../src/cli/output/layout.ts'
+import { planQuestion } from '../../../src/cli/output/plan-summary.ts'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import { failureText, resultText } from '../../../src/cli/output/result-text.ts'
+import { warningsOf } from '../../support/plan-sentences.ts'
+import { playDrains } from '../drain/case.ts'
+import { type Asked, commandOf, type DrainStory, MOVE, newPool } from '../drain/story.ts'
+import { DNS } from '../draw-test-pod.ts'
 
 const [COLUMNS, MOST_ROWS] = [80, 14]
 const WEB = { name: 'web', on: ['w-1', 'w-2', 'w-3', 'w-4'] }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { playDrains } from '../drain/case.js'
-import { type Asked, type DrainStep, newPool } from '../drain/story.js'
-import { ALL, saying } from './words.js'
+import { playDrains } from '../drain/case.ts'
+import { type Asked, type DrainStep, newPool } from '../drain/story.ts'
+import { ALL, saying } from './words.ts'
 
 const WEB = { name: 'web', on: ALL }
 const AGENT = { name: 'agent', kind: 'DaemonSet' } as const

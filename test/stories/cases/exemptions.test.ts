@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { Player } from '../player.js'
-import type { End, Run, Story } from '../story.js'
-import { ALL, saying } from './words.js'
+import { Player } from '../player.ts'
+import type { End, Run, Story } from '../story.ts'
+import { ALL, saying } from './words.ts'
 
 // The judge does not read the spec, so it would call each "done" with a broken DaemonSet false.
 const player = new Player()

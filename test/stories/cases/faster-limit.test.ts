@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { End, Story } from '../story.js'
+import { play } from '../case.ts'
+import type { End, Story } from '../story.ts'
 
 /** One node at a time, so the plan expects 50 minutes. The rollout itself is cancelled at once. */
 function storyOf(more: Partial<Story> = {}): Story {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { Story } from '../story.js'
-import { CANARY, REBOOT } from './words.js'
+import { play } from '../case.ts'
+import type { Story } from '../story.ts'
+import { CANARY, REBOOT } from './words.ts'
 
 it.each<[string, Story, Record<string, number>]>([
   ['in a full cluster', { room: 2, apps: [{ name: 'web', replicas: 6 }], spec: REBOOT }, { web: 6 }],

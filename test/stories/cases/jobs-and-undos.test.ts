@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { PATCHED } from '../sizes.js'
-import { playYear } from '../year/play-year.js'
-import type { Step, Year } from '../year/step.js'
+import { PATCHED } from '../sizes.ts'
+import { playYear } from '../year/play-year.ts'
+import type { Step, Year } from '../year/step.ts'
 
 const SMALL = ['small', 'small', 'small']
 const MIXED = [...SMALL, 'medium', 'medium']

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { EVICTS_FIRST, play } from '../case.js'
-import type { App, LifeEvent } from '../story.js'
-import { ALL, saying } from './words.js'
+import { EVICTS_FIRST, play } from '../case.ts'
+import type { App, LifeEvent } from '../story.ts'
+import { ALL, saying } from './words.ts'
 
 const DB: App = { name: 'db', kind: 'StatefulSet', on: ['w-3', 'w-2'] }
 const BREAKS: LifeEvent = { what: 'broken place', symptom: 'crash', at: 20 }

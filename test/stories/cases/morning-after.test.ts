@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { resultText } from '../../../src/cli/output/result-text.js'
-import { statusText } from '../../../src/cli/output/status-text.js'
-import { play } from '../case.js'
-import { Player } from '../player.js'
-import type { End } from '../story.js'
+import { resultText } from '../../../src/cli/output/result-text.ts'
+import { statusText } from '../../../src/cli/output/status-text.ts'
+import { play } from '../case.ts'
+import { Player } from '../player.ts'
+import type { End } from '../story.ts'
 
 const DB = { name: 'db', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
 const WEB = { name: 'web', on: ['w-1', 'w-2', 'w-3', 'w-3'] }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { EVICTS_FIRST, play } from '../case.js'
-import type { App, LifeEvent, Story } from '../story.js'
+import { EVICTS_FIRST, play } from '../case.ts'
+import type { App, LifeEvent, Story } from '../story.ts'
 
 const app = { name: 'app', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
 const writer = { name: 'app', on: ['w-2'], volume: 'ReadWriteMany', stop: 20 } as const

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { EVICTS_FIRST, play } from '../case.js'
-import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
+import { EVICTS_FIRST, play } from '../case.ts'
+import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.ts'
 
 it('finishes with a critical DaemonSet that was broken before, and the plan names it', async () => {
   const [end] = await play({

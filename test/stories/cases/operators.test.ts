@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
+import { play } from '../case.ts'
 
 it.each([
   ['CloudNativePG', undefined],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.ts'
 
 it('stops with all nodes in service if a critical DaemonSet begins to fail on all of them', async () => {
   const ends = await play({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, End } from '../story.js'
+import { play } from '../case.ts'
+import type { App, End } from '../story.ts'
 
 const WEB: App = { name: 'web', replicas: 4, apart: true, budget: true }
 const codesOf = (end?: End) => end?.plan?.findings?.map(({ code }) => code)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { NO_TEST_POD, play } from '../case.js'
-import type { Story } from '../story.js'
+import { NO_TEST_POD, play } from '../case.ts'
+import type { Story } from '../story.ts'
 
 const INIT = { slowStart: true, drain: { startFirst: 'auto' } }
 const CANARY = { nodes: 1, soak: '1h' }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
-import { CANARY, saying, UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
+import { CANARY, saying, UNHEALTHY } from './words.ts'
 
 const spec = { drain: { startFirst: 'auto' } }
 const CRASH = { app: 'web', symptom: 10 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { EVICTS_FIRST, play } from '../case.js'
-import type { App, Story } from '../story.js'
-import { saying, UNHEALTHY } from './words.js'
+import { EVICTS_FIRST, play } from '../case.ts'
+import type { App, Story } from '../story.ts'
+import { saying, UNHEALTHY } from './words.ts'
 
 /** Its new pods need longer than `workloads.timeout`. */
 const SLOW: App = { name: 'web', on: ['w-1', 'w-2'], start: 1_500 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { NO_TEST_POD, play } from '../case.js'
-import { DNS } from '../draw-test-pod.js'
-import type { App, Run, Story } from '../story.js'
+import { NO_TEST_POD, play } from '../case.ts'
+import { DNS } from '../draw-test-pod.ts'
+import type { App, Run, Story } from '../story.ts'
 
 const WEB: App = { name: 'web', replicas: 4, budget: true }
 const db = (on: string): App => ({ name: 'db', kind: 'StatefulSet', on: [on], volume: 'ReadWriteOnce' })

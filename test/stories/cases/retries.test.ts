@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { Story } from '../story.js'
-import { ALL, CANARY, saying, UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import type { Story } from '../story.ts'
+import { ALL, CANARY, saying, UNHEALTHY } from './words.ts'
 
 const bad = { symptom: 'crash', app: 'web' } as const
 const BAD_DAEMON: Story = { apps: [{ name: 'web', kind: 'DaemonSet' }], bad }

@@ -1,15 +1,15 @@
 // The whole screen at each typical end. After a change of a text, run this file with --update, and read the diff.
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { foldLines, rowsOf } from '../../../src/cli/output/layout.js'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import { failureText, resultText } from '../../../src/cli/output/result-text.js'
-import { statusText } from '../../../src/cli/output/status-text.js'
-import { DNS } from '../draw-test-pod.js'
-import { Player } from '../player.js'
-import { PATCHED } from '../sizes.js'
-import type { End, Story } from '../story.js'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { foldLines, rowsOf } from '../../../src/cli/output/layout.ts'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import { failureText, resultText } from '../../../src/cli/output/result-text.ts'
+import { statusText } from '../../../src/cli/output/status-text.ts'
+import { DNS } from '../draw-test-pod.ts'
+import { Player } from '../player.ts'
+import { PATCHED } from '../sizes.ts'
+import type { End, Story } from '../story.ts'
 
 const [COLUMNS, ROWS, USUAL_STOP] = [80, 24, 12]
 const WEB = { name: 'web', on: ['w-1', 'w-2', 'w-3', 'w-4'] }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App } from '../story.js'
-import { saying } from './words.js'
+import { play } from '../case.ts'
+import type { App } from '../story.ts'
+import { saying } from './words.ts'
 
 const VAULT: App = { name: 'vault', kind: 'StatefulSet', on: ['w-1', 'w-2', 'w-3'], budget: true, sealedFor: 100_000 }
 const LAYOUTS: Partial<App>[] = [

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
 
 const BOT: App = { name: 'bot', on: ['w-2'], prefers: 'w-1', start: 0, lock: 5 }
 const ALL = [{ namespace: 'default' }]

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, LifeEvent } from '../story.js'
-import { saying } from './words.js'
+import { play } from '../case.ts'
+import type { App, LifeEvent } from '../story.ts'
+import { saying } from './words.ts'
 
 const spec = { stages: [{ nodes: 1, soak: '1h' }] }
 const replicas: App = { name: 'java', replicas: 6, start: 40 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
-import { UNHEALTHY } from './words.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
+import { UNHEALTHY } from './words.ts'
 
 /** Each node runs one application. */
 function slowStartOf(nodes: number, spec: object = {}, ...more: App[]): Story {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { NO_TEST_POD, play } from '../case.js'
-import { DNS } from '../draw-test-pod.js'
-import type { App, Network, Story } from '../story.js'
+import { NO_TEST_POD, play } from '../case.ts'
+import { DNS } from '../draw-test-pod.ts'
+import type { App, Network, Story } from '../story.ts'
 
 const WEB = { name: 'web', replicas: 3 }
 const spec = { drain: { startFirst: 'auto' }, verify: { testPod: {} }, acceptApiDowntime: true }

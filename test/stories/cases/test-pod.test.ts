@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
-import { EXIT } from '../../../src/cli/output/exit-codes.js'
-import { NO_TEST_POD, play } from '../case.js'
-import { DNS } from '../draw-test-pod.js'
-import type { Story } from '../story.js'
+import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.ts'
+import { EXIT } from '../../../src/cli/output/exit-codes.ts'
+import { NO_TEST_POD, play } from '../case.ts'
+import { DNS } from '../draw-test-pod.ts'
+import type { Story } from '../story.ts'
 
 const WEB = { name: 'web', replicas: 3 }
 const ON: Story = { apps: [WEB, DNS], network: {}, spec: { verify: { testPod: {} } } }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
 
 const spec = { drain: { startFirst: 'auto' } }
 const DB: App = { name: 'db', kind: 'StatefulSet', volume: 'ReadWriteOnce', pinnedTo: 'w-2', stop: 30 }

@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import type { ClusterStatus } from '../../../src/api/activities.js'
-import type { RolloutResult } from '../../../src/api/results.js'
-import { failureText, resultText } from '../../../src/cli/output/result-text.js'
-import { statusText } from '../../../src/cli/output/status-text.js'
-import { play } from '../case.js'
-import { Player } from '../player.js'
-import { PATCHED } from '../sizes.js'
-import type { App, End, LifeEvent, Story } from '../story.js'
+import type { ClusterStatus } from '../../../src/api/activities.ts'
+import type { RolloutResult } from '../../../src/api/results.ts'
+import { failureText, resultText } from '../../../src/cli/output/result-text.ts'
+import { statusText } from '../../../src/cli/output/status-text.ts'
+import { play } from '../case.ts'
+import { Player } from '../player.ts'
+import { PATCHED } from '../sizes.ts'
+import type { App, End, LifeEvent, Story } from '../story.ts'
 
 const WEB: App = { name: 'web', replicas: 6, budget: true }
 const player = new Player()

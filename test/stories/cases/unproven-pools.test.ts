@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { NO_TEST_POD, play } from '../case.js'
-import type { App } from '../story.js'
-import { saying } from './words.js'
+import { NO_TEST_POD, play } from '../case.ts'
+import type { App } from '../story.ts'
+import { saying } from './words.ts'
 
 const AGENT: App = { name: 'agent', kind: 'DaemonSet' }
 const UNPROVEN = /no pod has proven/

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { play } from '../case.js'
-import type { App, Story } from '../story.js'
+import { play } from '../case.ts'
+import type { App, Story } from '../story.ts'
 
 const WIKI: App = { name: 'wiki', on: ['w-1'], volume: 'ReadWriteMany', stop: 25 }
 const IN_ITS_STOP = { after: 'w-1 is cordoned', at: 8 } as const

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { playYear } from '../year/play-year.js'
-import type { Step } from '../year/step.js'
+import { playYear } from '../year/play-year.ts'
+import type { Step } from '../year/step.ts'
 
 const SMALL = ['small', 'small', 'small']
 const TWO_SIZES = ['small', 'small', 'medium', 'medium']

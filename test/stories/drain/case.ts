@@ -1,6 +1,6 @@
 import { expect, onTestFailed } from 'vitest'
-import { DrainPlayer, tellDrains } from './player.js'
-import type { DrainEnd, DrainStory } from './story.js'
+import { DrainPlayer, tellDrains } from './player.ts'
+import type { DrainEnd, DrainStory } from './story.ts'
 
 const player = new DrainPlayer()
 

@@ -1,10 +1,10 @@
 // Draws a story of a drain or a move from a seed. Most good ones look bad in some way.
 
-import { type Dice, diceOf } from '../dice.js'
-import { DNS } from '../draw-test-pod.js'
-import type { App, BadChange, LifeEvent, Symptom } from '../story.js'
-import type { Joining } from '../world/machine.js'
-import { type Asked, type DrainStep, type DrainStory, MOVE, newPool } from './story.js'
+import { type Dice, diceOf } from '../dice.ts'
+import { DNS } from '../draw-test-pod.ts'
+import type { App, BadChange, LifeEvent, Symptom } from '../story.ts'
+import type { Joining } from '../world/machine.ts'
+import { type Asked, type DrainStep, type DrainStory, MOVE, newPool } from './story.ts'
 
 /** Keeps these stories apart from the resizes of the same seed. */
 const OF_DRAINS = 3

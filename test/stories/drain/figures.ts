@@ -1,7 +1,7 @@
-import { inThreads, upTo } from '../in-threads.js'
-import { type DrainKind, drainStoryOf } from './draw.js'
-import { DrainPlayer, tellDrains } from './player.js'
-import { type DrainEnd, isMove } from './story.js'
+import { inThreads, upTo } from '../in-threads.ts'
+import { type DrainKind, drainStoryOf } from './draw.ts'
+import { DrainPlayer, tellDrains } from './player.ts'
+import { type DrainEnd, isMove } from './story.ts'
 
 const ALWAYS = ['unexplained', 'false_all_clears', 'false_done', 'needless_stops', 'limits_broken', 'damage']
 /** One round of probes. */

@@ -1,6 +1,6 @@
-import { headOf, sayFields } from '../tell.js'
-import { VirtualThread } from '../virtual-thread.js'
-import type { DrainEnd, DrainStory, PlayedDrains } from './story.js'
+import { headOf, sayFields } from '../tell.ts'
+import { VirtualThread } from '../virtual-thread.ts'
+import type { DrainEnd, DrainStory, PlayedDrains } from './story.ts'
 
 /** Plays stories of drains in a thread of their own. */
 export class DrainPlayer extends VirtualThread<DrainStory, PlayedDrains> {

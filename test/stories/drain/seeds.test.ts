@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { upTo } from '../in-threads.js'
-import { drainFiguresOf } from './figures.js'
+import { upTo } from '../in-threads.ts'
+import { drainFiguresOf } from './figures.ts'
 
 const [SEED, COUNT] = [1, 100]
 /** Lower a count if a change improves it. A change that raises one must show a greater gain on more stories. */

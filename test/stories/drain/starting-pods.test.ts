@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { playDrains } from './case.js'
+import { playDrains } from './case.ts'
 
 it.each([
   ['after their evictions', 2],

@@ -1,12 +1,12 @@
 // A story of drains and moves, as plain data. All times are seconds.
 
-import type { ClusterStatus, PlanReport } from '../../../src/api/activities.js'
-import type { RolloutResult } from '../../../src/api/results.js'
-import type { Remedy } from '../../../src/core/findings/remedy.js'
-import type { Story, Wrong } from '../story.js'
-import type { Autoscaler } from '../world/autoscalers.js'
-import type { CronJob } from '../world/cron-jobs.js'
-import type { Joining } from '../world/machine.js'
+import type { ClusterStatus, PlanReport } from '../../../src/api/activities.ts'
+import type { RolloutResult } from '../../../src/api/results.ts'
+import type { Remedy } from '../../../src/core/findings/remedy.ts'
+import type { Story, Wrong } from '../story.ts'
+import type { Autoscaler } from '../world/autoscalers.ts'
+import type { CronJob } from '../world/cron-jobs.ts'
+import type { Joining } from '../world/machine.ts'
 
 type Shared = 'nodes' | 'control' | 'room' | 'zones' | 'apps' | 'forbidden' | 'network' | 'bad' | 'life'
 

@@ -1,6 +1,6 @@
-import '../virtual/clock.js'
+import '../virtual/clock.ts'
 import { parentPort } from 'node:worker_threads'
-import { playDrains } from './play.js'
-import type { DrainStory } from './story.js'
+import { playDrains } from './play.ts'
+import type { DrainStory } from './story.ts'
 
 parentPort?.on('message', async (story: DrainStory) => parentPort?.postMessage(await playDrains(story)))

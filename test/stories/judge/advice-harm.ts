@@ -1,11 +1,11 @@
 // What it costs the apps if a user follows the first advice of a stop. A pod that only moves is no harm.
 
-import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import type { Harm } from '../story.js'
-import type { RunningApp } from '../world/app.js'
-import type { World } from '../world/world.js'
-import { type Count, censusOf } from './census.js'
-import type { TollKeeper } from './toll.js'
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.ts'
+import type { Harm } from '../story.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { World } from '../world/world.ts'
+import { type Count, censusOf } from './census.ts'
+import type { TollKeeper } from './toll.ts'
 
 export class AdviceHarms {
   readonly #world: World

@@ -1,11 +1,11 @@
 // What a stop at a bad change leaves of the apps.
 
-import type { Harm } from '../story.js'
-import { AT_BAD_CHANGE, type End, type Run } from '../story.js'
-import type { RunningApp } from '../world/app.js'
-import type { Machine } from '../world/machine.js'
-import type { World } from '../world/world.js'
-import type { Count } from './census.js'
+import type { Harm } from '../story.ts'
+import { AT_BAD_CHANGE, type End, type Run } from '../story.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+import type { Count } from './census.ts'
 
 /** A DaemonSet has a pod on each node, so only an undo or a repair can help it. */
 export function leftAtStop(counts: readonly Count[], world: World): Harm[] {

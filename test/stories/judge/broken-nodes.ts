@@ -1,5 +1,5 @@
-import type { Wrong } from '../story.js'
-import type { World } from '../world/world.js'
+import type { Wrong } from '../story.ts'
+import type { World } from '../world/world.ts'
 
 /** With the test pod, a node that starts no pod or has no network must never return to service. */
 export function brokenNodesInService({ story, machines, faults, kubelets, cordoned }: World, type: string): Wrong[] {

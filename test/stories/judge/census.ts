@@ -1,6 +1,6 @@
-import type { RunningApp } from '../world/app.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
+import type { RunningApp } from '../world/app.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
 
 /** The truth about one app. */
 export interface Count {

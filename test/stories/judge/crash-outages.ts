@@ -1,6 +1,6 @@
-import { seconds } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import type { World } from '../world/world.js'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { World } from '../world/world.ts'
 
 /** Times each outage in which the change lets pods crash at their start, from the end of the last working pod. */
 export class CrashOutages {

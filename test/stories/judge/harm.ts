@@ -1,9 +1,9 @@
 // What a bad change costs the apps. A stop can be right, and still come too late.
 
-import type { Harm } from '../story.js'
-import type { RunningApp } from '../world/app.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
+import type { Harm } from '../story.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
 
 /** A twentieth of the default `workloads.timeout`. */
 const PROOF_SECONDS = 30

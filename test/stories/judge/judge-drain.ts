@@ -1,18 +1,18 @@
 // Judges the end of a drain or a move. It reads the world and what a user is told, and knows none of noderoll's rules.
 
-import type { Asked, DrainEnd, DrainStory, DrainWrong, NodeStates } from '../drain/story.js'
-import type { RunningApp } from '../world/app.js'
-import { applicationsOn } from '../world/autoscalers.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { Machine } from '../world/machine.js'
-import type { World } from '../world/world.js'
-import { type Count, censusOf } from './census.js'
-import { unnamedOutages } from './judge.js'
-import { causeOfStop } from './limits.js'
-import { isRightRefusal } from './refusals.js'
-import { misreportedOutages } from './reported-outages.js'
-import { lossesWithout } from './without-nodes.js'
-import type { Witness } from './witness.js'
+import type { Asked, DrainEnd, DrainStory, DrainWrong, NodeStates } from '../drain/story.ts'
+import type { RunningApp } from '../world/app.ts'
+import { applicationsOn } from '../world/autoscalers.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+import { type Count, censusOf } from './census.ts'
+import { unnamedOutages } from './judge.ts'
+import { causeOfStop } from './limits.ts'
+import { isRightRefusal } from './refusals.ts'
+import { misreportedOutages } from './reported-outages.ts'
+import { lossesWithout } from './without-nodes.ts'
+import type { Witness } from './witness.ts'
 
 interface Case extends Omit<DrainEnd, 'verdict' | 'wrongs'> {
   readonly world: World

@@ -1,18 +1,18 @@
 // Judges the end of one rollout. It reads the world and what a user is told, and knows none of noderoll's rules.
 
-import { KEPT_SIZE, NEW_SIZE } from '../sizes.js'
-import type { End, Run, Wrong } from '../story.js'
-import { AT_BAD_CHANGE } from '../story.js'
-import type { World } from '../world/world.js'
-import { brokenNodesInService } from './broken-nodes.js'
-import { aQuarterOf, type Count } from './census.js'
-import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.js'
-import { doesPlainDrainWork } from './plain-drain.js'
-import { isRightRefusal } from './refusals.js'
-import type { DownApps } from './reported-down.js'
-import { misreportedNodes } from './reported-nodes.js'
-import { misreportedOutages } from './reported-outages.js'
-import type { Witness } from './witness.js'
+import { KEPT_SIZE, NEW_SIZE } from '../sizes.ts'
+import type { End, Run, Wrong } from '../story.ts'
+import { AT_BAD_CHANGE } from '../story.ts'
+import type { World } from '../world/world.ts'
+import { brokenNodesInService } from './broken-nodes.ts'
+import { aQuarterOf, type Count } from './census.ts'
+import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.ts'
+import { doesPlainDrainWork } from './plain-drain.ts'
+import { isRightRefusal } from './refusals.ts'
+import type { DownApps } from './reported-down.ts'
+import { misreportedNodes } from './reported-nodes.ts'
+import { misreportedOutages } from './reported-outages.ts'
+import type { Witness } from './witness.ts'
 
 interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result' | 'givenUp' | 'account'> {
   readonly world: World

@@ -1,11 +1,11 @@
 // Explains a wrong end by a limit that the manual states. Each test reads the world at that moment.
 
-import { seconds } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
-import type { Count } from './census.js'
-import type { StatedLimit } from './stated-limits.js'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
+import type { Count } from './census.ts'
+import type { StatedLimit } from './stated-limits.ts'
 
 /** Half of the default `workloads.timeout`, and a third of the default `drain.timeout`. */
 const PATIENCE_SECONDS = 300

@@ -1,12 +1,12 @@
 // An outage can be unavoidable, and still take too long.
 
-import type { Wrong } from '../story.js'
-import { seconds } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import { CREATING_SECONDS } from '../world/kubelets.js'
-import { MACHINE_SECONDS } from '../world/machine.js'
-import type { World } from '../world/world.js'
-import { causeOfLongOutage } from './limits.js'
+import type { Wrong } from '../story.ts'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import { CREATING_SECONDS } from '../world/kubelets.ts'
+import { MACHINE_SECONDS } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
+import { causeOfLongOutage } from './limits.ts'
 
 const SLACK_SECONDS = 120
 

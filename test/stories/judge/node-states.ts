@@ -1,7 +1,7 @@
-import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.js'
-import type { NodeStates } from '../drain/story.js'
-import { PROTECTION } from '../world/autoscalers.js'
-import type { World } from '../world/world.js'
+import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.ts'
+import type { NodeStates } from '../drain/story.ts'
+import { PROTECTION } from '../world/autoscalers.ts'
+import type { World } from '../world/world.ts'
 
 export function nodeStatesOf({ store }: World): NodeStates {
   const namesOf = (test: (node: Node) => unknown): string[] =>

@@ -1,9 +1,9 @@
-import { NODES, PODS } from '../../support/operators/operator.js'
-import { sleep } from '../virtual/clock.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
-import { aQuarterOf, censusOf } from './census.js'
-import { Witness } from './witness.js'
+import { NODES, PODS } from '../../support/operators/operator.ts'
+import { sleep } from '../virtual/clock.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
+import { aQuarterOf, censusOf } from './census.ts'
+import { Witness } from './witness.ts'
 
 /** As in `kubectl drain`. */
 const RETRY_MS = 5_000

@@ -1,4 +1,4 @@
-import type { World } from '../world/world.js'
+import type { World } from '../world/world.ts'
 
 /** True if the story has what noderoll says that it refuses. */
 export function isRightRefusal(said: string, { story }: World): boolean {

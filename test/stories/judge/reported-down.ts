@@ -1,11 +1,11 @@
 // Compares what the account of a stop calls down with the apps, whichever rollout has taken them down.
 
-import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import type { Account, Wrong } from '../story.js'
-import { seconds } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.ts'
+import type { Account, Wrong } from '../story.ts'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
 
 /** The final cleanup reads the pods a moment before the rollout ends. */
 const SLACK_SECONDS = 3

@@ -1,9 +1,9 @@
 // Compares the nodes in the account of a stop with the machines.
 
-import { KEPT_SIZE, NEW_SIZE } from '../sizes.js'
-import type { Account, Run, Wrong } from '../story.js'
-import type { Machine } from '../world/machine.js'
-import type { World } from '../world/world.js'
+import { KEPT_SIZE, NEW_SIZE } from '../sizes.ts'
+import type { Account, Run, Wrong } from '../story.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
 
 type List = keyof Account['nodes']
 

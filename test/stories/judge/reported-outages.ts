@@ -1,6 +1,6 @@
-import type { End, Wrong } from '../story.js'
-import type { World } from '../world/world.js'
-import type { Witness } from './witness.js'
+import type { End, Wrong } from '../story.ts'
+import type { World } from '../world/world.ts'
+import type { Witness } from './witness.ts'
 
 /** Each outage begins and ends in whole seconds, and an app can have several. */
 const SLACK_SECONDS = 3

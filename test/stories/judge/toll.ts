@@ -1,11 +1,11 @@
 // What a whole story costs the apps, also between and after its rollouts.
 
-import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import type { Harm, Toll } from '../story.js'
-import { seconds } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import type { RunningPod } from '../world/kubelets.js'
-import type { World } from '../world/world.js'
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.ts'
+import type { Harm, Toll } from '../story.ts'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import type { RunningPod } from '../world/kubelets.ts'
+import type { World } from '../world/world.ts'
 
 /** Another order of the same steps causes smaller differences. */
 const NOISE_SECONDS = 120

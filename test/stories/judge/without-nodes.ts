@@ -1,11 +1,11 @@
 // The control of a drain: what fails once its nodes are deleted?
 
-import type { DrainStory } from '../drain/story.js'
-import { sleep } from '../virtual/clock.js'
-import type { RunningApp } from '../world/app.js'
-import { applicationsOn, evictAll } from '../world/autoscalers.js'
-import type { Machine } from '../world/machine.js'
-import type { World } from '../world/world.js'
+import type { DrainStory } from '../drain/story.ts'
+import { sleep } from '../virtual/clock.ts'
+import type { RunningApp } from '../world/app.ts'
+import { applicationsOn, evictAll } from '../world/autoscalers.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
 
 /** As in `kubectl drain`, for up to 15 minutes. */
 const EVICTIONS = { rounds: 180, pauseMs: 5_000 }

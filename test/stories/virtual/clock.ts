@@ -1,7 +1,7 @@
 // Virtual time and seeded chance for one thread.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { diceOf } from '../dice.js'
+import { diceOf } from '../dice.ts'
 
 /** Whose code runs: a scope of the workflow, or the attempt of an activity. The world has no owner. */
 export interface Owner {

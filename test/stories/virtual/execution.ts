@@ -1,8 +1,8 @@
 // One workflow execution without a server. It has no history: real Temporal tests the replay.
 
 import { ActivityFailure, ApplicationFailure, CancelledFailure, msToNumber } from '@temporalio/common'
-import { owners, sleep } from './clock.js'
-import { randomUUID } from './node-modules.js'
+import { owners, sleep } from './clock.ts'
+import { randomUUID } from './node-modules.ts'
 
 type Handler = (...input: unknown[]) => unknown
 

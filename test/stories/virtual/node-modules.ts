@@ -1,6 +1,6 @@
 // Stands in for node:crypto and node:timers/promises.
 
-export { sleep as setTimeout } from './clock.js'
+export { sleep as setTimeout } from './clock.ts'
 
 export const { createHash, getHashes, X509Certificate } = process.getBuiltinModule('node:crypto')
 

@@ -1,4 +1,4 @@
-import type { World } from '../world/world.js'
+import type { World } from '../world/world.ts'
 
 /** An etcd member and an API server on each control node. They are healthy while their machine is up. */
 export function controlPlaneOf(world: World): object {

@@ -1,10 +1,10 @@
-import { HOST_OFFERING } from '../../../src/core/model/machine.js'
-import type { HostEffect } from '../../../src/core/tasks/changed-hosts.js'
-import type { TaskCall, TaskRun } from '../../../src/ports/tasks.js'
-import { PATCHED } from '../sizes.js'
-import { asWorld, sleep } from '../virtual/clock.js'
-import type { Machine } from '../world/machine.js'
-import type { World } from '../world/world.js'
+import { HOST_OFFERING } from '../../../src/core/model/machine.ts'
+import type { HostEffect } from '../../../src/core/tasks/changed-hosts.ts'
+import type { TaskCall, TaskRun } from '../../../src/ports/tasks.ts'
+import { PATCHED } from '../sizes.ts'
+import { asWorld, sleep } from '../virtual/clock.ts'
+import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
 
 const READ_MS = 100
 

@@ -1,7 +1,7 @@
-import { isTestPod } from '../../../simulation/kubelets/test-pod.js'
-import { ApiError } from '../../../simulation/kubernetes/objects/api-error.js'
-import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.js'
-import type { World } from './world.js'
+import { isTestPod } from '../../../simulation/kubelets/test-pod.ts'
+import { ApiError } from '../../../simulation/kubernetes/objects/api-error.ts'
+import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.ts'
+import type { World } from './world.ts'
 
 const DENIED = 'admission webhook "policy.example.com" denied the request: unknown registry'
 const CALL = 'Post "https://policy.default.svc:443/validate?timeout=8s"'

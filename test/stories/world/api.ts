@@ -1,17 +1,17 @@
 // The API server of `simulation`, without HTTP.
 
-import type { KubeAnswer, KubeObject } from '../../../simulation/kube-api.js'
-import { ApiError, notFound } from '../../../simulation/kubernetes/objects/api-error.js'
-import { readDeleteOptions } from '../../../simulation/kubernetes/objects/delete-options.js'
-import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js'
-import { evictPod } from '../../../simulation/kubernetes/objects/eviction.js'
-import { parseLabelSelector } from '../../../simulation/kubernetes/objects/label-selector.js'
-import type { Registry } from '../../../simulation/kubernetes/objects/registry.js'
-import { mergePatch } from '../../../simulation/kubernetes/patches/merge-patch.js'
-import { fieldSelectorIn, isDryRun, readRequest } from '../../../simulation/kubernetes/server/api-request.js'
-import type { Api } from '../../support/operators/operator.js'
-import { asWorld } from '../virtual/clock.js'
-import { asPayload } from '../virtual/execution.js'
+import type { KubeAnswer, KubeObject } from '../../../simulation/kube-api.ts'
+import { ApiError, notFound } from '../../../simulation/kubernetes/objects/api-error.ts'
+import { readDeleteOptions } from '../../../simulation/kubernetes/objects/delete-options.ts'
+import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.ts'
+import { evictPod } from '../../../simulation/kubernetes/objects/eviction.ts'
+import { parseLabelSelector } from '../../../simulation/kubernetes/objects/label-selector.ts'
+import type { Registry } from '../../../simulation/kubernetes/objects/registry.ts'
+import { mergePatch } from '../../../simulation/kubernetes/patches/merge-patch.ts'
+import { fieldSelectorIn, isDryRun, readRequest } from '../../../simulation/kubernetes/server/api-request.ts'
+import type { Api } from '../../support/operators/operator.ts'
+import { asWorld } from '../virtual/clock.ts'
+import { asPayload } from '../virtual/execution.ts'
 
 type Body = Record<string, unknown>
 

@@ -1,11 +1,11 @@
 // Models of the two common autoscalers. They have only the habits that a drain meets.
 
-import { NODES } from '../../../simulation/kubernetes/kinds/node.js'
-import { later, seconds, sleep } from '../virtual/clock.js'
-import type { RunningApp } from './app.js'
-import type { RunningPod } from './kubelets.js'
-import { JOIN_SECONDS, type Machine } from './machine.js'
-import type { World } from './world.js'
+import { NODES } from '../../../simulation/kubernetes/kinds/node.ts'
+import { later, seconds, sleep } from '../virtual/clock.ts'
+import type { RunningApp } from './app.ts'
+import type { RunningPod } from './kubelets.ts'
+import { JOIN_SECONDS, type Machine } from './machine.ts'
+import type { World } from './world.ts'
 
 export const PROTECTION = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'
 const SCAN_MS = 10_000

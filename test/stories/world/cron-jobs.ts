@@ -1,9 +1,9 @@
 // The controllers of CronJobs and Jobs, and the kubelets' part in their pods.
 
-import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
-import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.js'
-import { later, seconds } from '../virtual/clock.js'
-import type { World } from './world.js'
+import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
+import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.ts'
+import { later, seconds } from '../virtual/clock.ts'
+import type { World } from './world.ts'
 
 const JOB_NAME = 'batch.kubernetes.io/job-name'
 const PATH = '/apis/batch/v1/namespaces/default'

@@ -1,8 +1,8 @@
-import type { BadChange, Symptom } from '../story.js'
-import { seconds } from '../virtual/clock.js'
-import type { RunningPod } from './kubelets.js'
-import type { Machine } from './machine.js'
-import type { World } from './world.js'
+import type { BadChange, Symptom } from '../story.ts'
+import { seconds } from '../virtual/clock.ts'
+import type { RunningPod } from './kubelets.ts'
+import type { Machine } from './machine.ts'
+import type { World } from './world.ts'
 
 export interface Fault {
   readonly by: 'change' | 'life'

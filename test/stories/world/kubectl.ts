@@ -1,5 +1,5 @@
-import { BUDGETS } from '../../support/operators/operator.js'
-import type { World } from './world.js'
+import { BUDGETS } from '../../support/operators/operator.ts'
+import type { World } from './world.ts'
 
 const PODS = '/api/v1/namespaces/default/pods'
 const CRON_JOBS = '/apis/batch/v1/namespaces/default/cronjobs'

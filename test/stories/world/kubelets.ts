@@ -1,21 +1,21 @@
-import { Container } from '../../../simulation/kubelets/container.js'
+import { Container } from '../../../simulation/kubelets/container.ts'
 import {
   creatingPatch,
   notReadyPatch,
   type PodObject,
   pastDeadlinePatch,
   runningPatch,
-} from '../../../simulation/kubelets/pod-object.js'
-import { isTestPod } from '../../../simulation/kubelets/test-pod.js'
-import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
-import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js'
-import type { Symptom } from '../story.js'
-import { cancel, later, seconds } from '../virtual/clock.js'
-import type { RunningApp } from './app.js'
-import { isOfJob } from './cron-jobs.js'
-import type { Fault } from './faults.js'
-import type { Machine } from './machine.js'
-import type { World } from './world.js'
+} from '../../../simulation/kubelets/pod-object.ts'
+import { isTestPod } from '../../../simulation/kubelets/test-pod.ts'
+import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
+import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.ts'
+import type { Symptom } from '../story.ts'
+import { cancel, later, seconds } from '../virtual/clock.ts'
+import type { RunningApp } from './app.ts'
+import { isOfJob } from './cron-jobs.ts'
+import type { Fault } from './faults.ts'
+import type { Machine } from './machine.ts'
+import type { World } from './world.ts'
 
 const BACK_OFF_MS = 10_000
 export const CREATING_SECONDS = 3

@@ -1,11 +1,11 @@
 // What teams, machines and operators do beside a rollout.
 
-import type { LifeEvent } from '../story.js'
-import { asWorld, later, seconds, sleep } from '../virtual/clock.js'
-import type { RunningApp } from './app.js'
-import { replaceNode } from './autoscalers.js'
-import type { RunningPod } from './kubelets.js'
-import { START_SECONDS, type World } from './world.js'
+import type { LifeEvent } from '../story.ts'
+import { asWorld, later, seconds, sleep } from '../virtual/clock.ts'
+import type { RunningApp } from './app.ts'
+import { replaceNode } from './autoscalers.ts'
+import type { RunningPod } from './kubelets.ts'
+import { START_SECONDS, type World } from './world.ts'
 
 export interface Controls {
   cancel(now: boolean): void

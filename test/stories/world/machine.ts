@@ -1,9 +1,9 @@
-import { newNode } from '../../../simulation/kubelets/node-object.js'
-import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.js'
-import { later, seconds, sleep } from '../virtual/clock.js'
-import { randomUUID } from '../virtual/node-modules.js'
-import { timestamp } from './kubelets.js'
-import type { World } from './world.js'
+import { newNode } from '../../../simulation/kubelets/node-object.ts'
+import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.ts'
+import { later, seconds, sleep } from '../virtual/clock.ts'
+import { randomUUID } from '../virtual/node-modules.ts'
+import { timestamp } from './kubelets.ts'
+import type { World } from './world.ts'
 
 export const MACHINE_SECONDS = 55
 export const ZONE = 'topology.kubernetes.io/zone'

@@ -1,11 +1,11 @@
-import type { PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { BLOCKED_OVERLAY, endedStatus, isTestPod, reportOf } from '../../../simulation/kubelets/test-pod.js'
-import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
-import { asWorld, seconds, sleep } from '../virtual/clock.js'
-import { admitPod } from './admission.js'
-import { timestamp } from './kubelets.js'
-import type { Machine } from './machine.js'
-import type { World } from './world.js'
+import type { PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { BLOCKED_OVERLAY, endedStatus, isTestPod, reportOf } from '../../../simulation/kubelets/test-pod.ts'
+import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
+import { asWorld, seconds, sleep } from '../virtual/clock.ts'
+import { admitPod } from './admission.ts'
+import { timestamp } from './kubelets.ts'
+import type { Machine } from './machine.ts'
+import type { World } from './world.ts'
 
 const START_MS = 1_500
 /** The script tries twice, for two seconds each. */

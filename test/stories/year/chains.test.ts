@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { yearOf } from './draw-year.js'
-import { judgeYear } from './judge-year.js'
-import { playYear } from './play-year.js'
+import { yearOf } from './draw-year.ts'
+import { judgeYear } from './judge-year.ts'
+import { playYear } from './play-year.ts'
 
 const SEED = Number(process.env.NODEROLL_CHAIN_SEED ?? 1)
 const CASES = Number(process.env.NODEROLL_CHAIN_CASES ?? 12)

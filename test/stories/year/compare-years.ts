@@ -1,8 +1,8 @@
 // The judge knows only the faults that we have thought of. So each other difference from a release counts, too.
 
-import { NOISE_SECONDS } from '../comparison.js'
-import { faultsBySteps } from './judge-year.js'
-import type { After, Year } from './step.js'
+import { NOISE_SECONDS } from '../comparison.ts'
+import { faultsBySteps } from './judge-year.ts'
+import type { After, Year } from './step.ts'
 
 /** Returns a line for each step that is worse `now`. A difference is no fault where the `old` result was wrong. */
 export function worseSteps(year: Year, old: readonly After[], now: readonly After[]): string[] {

@@ -1,7 +1,7 @@
-import { diceOf } from '../dice.js'
-import type { App, Symptom } from '../story.js'
-import type { Step, Year } from './step.js'
-import { withDrains } from './with-drains.js'
+import { diceOf } from '../dice.ts'
+import type { App, Symptom } from '../story.ts'
+import type { Step, Year } from './step.ts'
+import { withDrains } from './with-drains.ts'
 
 const SIZES = ['small', 'medium', 'large', 'huge'] as const
 /** The store crashes on a machine of this size. */

@@ -1,6 +1,6 @@
 // Reads only the steps, the specs and the machines.
-import type { Spec, WrittenPool } from '../init.js'
-import type { After, Step, Year } from './step.js'
+import type { Spec, WrittenPool } from '../init.ts'
+import type { After, Step, Year } from './step.ts'
 
 /** These refusals need a person: a list of the spec names a machine that has left, or the undo has nothing to restore. */
 const FAIR_REFUSAL = /select\.machines: no node runs on|select: no node has the machines|: undo: /

@@ -1,6 +1,6 @@
 import { onTestFailed } from 'vitest'
-import { tellYear, YearPlayer } from './player.js'
-import type { After, Year } from './step.js'
+import { tellYear, YearPlayer } from './player.ts'
+import type { After, Year } from './step.ts'
 
 const player = new YearPlayer()
 

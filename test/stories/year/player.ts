@@ -1,5 +1,5 @@
-import { VirtualThread } from '../virtual-thread.js'
-import type { After, Year } from './step.js'
+import { VirtualThread } from '../virtual-thread.ts'
+import type { After, Year } from './step.ts'
 
 /** Plays years in a thread of their own. It returns the world at the start, and after each step. */
 export class YearPlayer extends VirtualThread<Year, After[]> {

@@ -1,6 +1,6 @@
 // A year of one cluster, as plain data.
-import type { Spec } from '../init.js'
-import type { App, BadChange } from '../story.js'
+import type { Spec } from '../init.ts'
+import type { App, BadChange } from '../story.ts'
 
 export interface Year {
   /** Of w-1, w-2 and so on. */

@@ -1,5 +1,5 @@
-import type { Dice } from '../dice.js'
-import type { Step, Year } from './step.js'
+import type { Dice } from '../dice.ts'
+import type { Step, Year } from './step.ts'
 
 /** Puts drains between the steps of a year. A drained node returns at once, or after the next job. */
 export function withDrains(year: Year, { chance, pick }: Dice): Year {

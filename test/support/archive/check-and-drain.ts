@@ -1,8 +1,8 @@
 import { expect } from 'vitest'
-import { podsOf, runWorkload } from '../rollout/batch-pods.js'
-import type { CommandBed } from '../rollout/command.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { outputOf } from './unpacked-archive.js'
+import { podsOf, runWorkload } from '../rollout/batch-pods.ts'
+import type { CommandBed } from '../rollout/command.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { outputOf } from './unpacked-archive.ts'
 
 /**
  * Starts a pod on w-1, checks the cluster, and drains w-1. Returns the nodes that then have such a pod.

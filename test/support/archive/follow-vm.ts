@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { SimulatedCluster } from '../../../simulation/cluster.js'
+import type { SimulatedCluster } from '../../../simulation/cluster.ts'
 
 export interface VmState {
   readonly isRunning: boolean

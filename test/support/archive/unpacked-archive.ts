@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { onPath, run } from '../../../scripts/cache.mjs'
 import { ROOT } from '../../../scripts/install.mjs'
-import { CommandBed, type Ended } from '../rollout/command.js'
-import { stopLocalServer } from '../rollout/local-commands.js'
-import { freePort } from '../run/ports.js'
-import { withDefaultPortAt } from '../temporal/default-port.js'
+import { CommandBed, type Ended } from '../rollout/command.ts'
+import { stopLocalServer } from '../rollout/local-commands.ts'
+import { freePort } from '../run/ports.ts'
+import { withDefaultPortAt } from '../temporal/default-port.ts'
 
 /** The archive of this checkout, in a path with a space. The PATH has only links to its command. */
 export class UnpackedArchive {

@@ -1,8 +1,8 @@
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.js'
-import { folderWith } from '../ssh/folder-with.js'
+import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.ts'
+import { folderWith } from '../ssh/folder-with.ts'
 
 const MFA_CLAIMS = btoa(JSON.stringify({ access_token: { acrs: { essential: true, values: ['p1'] } } }))
 const TENANT = '00000000-0000-0000-0000-00000000000a'

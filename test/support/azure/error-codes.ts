@@ -1,4 +1,4 @@
-import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.js'
+import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.ts'
 
 /** How noderoll must react to an error code. */
 export type CodeClass =

@@ -1,4 +1,4 @@
-import type { ScaleSetBed } from './scale-set-bed.js'
+import type { ScaleSetBed } from './scale-set-bed.ts'
 
 /** Sets a new image in the model of a scale set. All existing instances of the scale set are then out of date. */
 export function useNewImage(azure: ScaleSetBed, scaleSet = 'workers'): void {

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
+import type { ArmCloud } from '../../../simulation/arm/arm-cloud.ts'
 
 const VERBS: Readonly<Record<string, string>> = { GET: 'read', POST: 'action', DELETE: 'delete' }
 

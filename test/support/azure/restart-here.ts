@@ -1,10 +1,10 @@
-import type { NodeJob } from '../../../src/api/activities.js'
-import type { Cohort } from '../../../src/workflows/node/cohort.js'
-import { RollingNode } from '../../../src/workflows/node/rolling-node.js'
-import { failureOf } from '../../../src/workflows/node/step-failed.js'
-import type { Rollout } from '../../../src/workflows/rollout.js'
-import { restart } from '../../../src/workflows/strategies/restart.js'
-import { SPEC } from './saga.js'
+import type { NodeJob } from '../../../src/api/activities.ts'
+import type { Cohort } from '../../../src/workflows/node/cohort.ts'
+import { RollingNode } from '../../../src/workflows/node/rolling-node.ts'
+import { failureOf } from '../../../src/workflows/node/step-failed.ts'
+import type { Rollout } from '../../../src/workflows/rollout.ts'
+import { restart } from '../../../src/workflows/strategies/restart.ts'
+import { SPEC } from './saga.ts'
 
 /** Runs the strategy `restart` without Temporal, and returns how it ended. The test must mock `step` with `stepHere`. */
 export async function restartHere(job: NodeJob): Promise<string> {

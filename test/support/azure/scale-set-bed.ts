@@ -1,13 +1,13 @@
-import type { ArmClusterOptions } from '../../../simulation/arm/arm-cluster.js'
-import type { ArmRequest } from '../../../simulation/arm/arm-log.js'
-import { fieldsOf } from '../../../simulation/arm/arm-rules.js'
-import type { InstanceVm } from '../../../simulation/arm/scale-sets/instances.js'
-import type { NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.js'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { isCordoned } from '../rollout/batch-nodes.js'
-import { evictions } from '../rollout/batch-pods.js'
-import { CLUSTER, type RolloutBed } from '../rollout/rollout-bed.js'
-import { AzureBed, D2 } from './azure-bed.js'
+import type { ArmClusterOptions } from '../../../simulation/arm/arm-cluster.ts'
+import type { ArmRequest } from '../../../simulation/arm/arm-log.ts'
+import { fieldsOf } from '../../../simulation/arm/arm-rules.ts'
+import type { InstanceVm } from '../../../simulation/arm/scale-sets/instances.ts'
+import type { NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.ts'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { isCordoned } from '../rollout/batch-nodes.ts'
+import { evictions } from '../rollout/batch-pods.ts'
+import { CLUSTER, type RolloutBed } from '../rollout/rollout-bed.ts'
+import { AzureBed, D2 } from './azure-bed.ts'
 
 /** A request to delete an instance, and the state of the cluster when Azure received the request. */
 export interface Deletion {

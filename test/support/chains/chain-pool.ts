@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { ScaleSetBed } from '../azure/scale-set-bed.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { HostsBed } from '../ssh/hosts-bed.js'
-import type { ChainPlan } from './chain-plan.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { ScaleSetBed } from '../azure/scale-set-bed.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { HostsBed } from '../ssh/hosts-bed.ts'
+import type { ChainPlan } from './chain-plan.ts'
 
 /** `new` is the change that can be bad. `corrected` is a later change that is always good. */
 export type Version = 'old' | 'new' | 'corrected'

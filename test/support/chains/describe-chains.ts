@@ -1,11 +1,11 @@
 import { inspect } from 'node:util'
 import { Client } from '@temporalio/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { type Receiver, startReceiver } from '../endpoints/receiver.js'
-import { describeRollout, endLeftRollout } from '../rollout/describe-rollout.js'
-import { useTimeSkipping } from '../run/parts.js'
-import { Chain } from './chain.js'
-import { type ChainWay, CLOUD_WAYS, planChain, SSH_WAYS, sayPlan } from './chain-plan.js'
+import { type Receiver, startReceiver } from '../endpoints/receiver.ts'
+import { describeRollout, endLeftRollout } from '../rollout/describe-rollout.ts'
+import { useTimeSkipping } from '../run/parts.ts'
+import { Chain } from './chain.ts'
+import { type ChainWay, CLOUD_WAYS, planChain, SSH_WAYS, sayPlan } from './chain-plan.ts'
 
 const SEED = Number(process.env.NODEROLL_CHAIN_SEED ?? 1)
 const CASES = Number(process.env.NODEROLL_CHAIN_CASES ?? 21)

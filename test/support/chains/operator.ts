@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client, WorkflowHandle } from '@temporalio/client'
 import { ApplicationFailure } from '@temporalio/common'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.js'
-import type { Attempt } from './chain-plan.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.ts'
+import type { Attempt } from './chain-plan.ts'
 
 export type Conduct = Omit<Attempt, 'command' | 'afterwards' | 'meanwhile' | 'meanwhileAt'>
 

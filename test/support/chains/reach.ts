@@ -1,5 +1,5 @@
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import type { ChainPool, Version } from './chain-pool.js'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import type { ChainPool, Version } from './chain-pool.ts'
 
 /** Records how far a change has come, from the machines alone. */
 export class Reach {

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import type { Chart, Installation } from './installation.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import type { Chart, Installation } from './installation.ts'
 
 const MANAGER = '--field-manager=argocd-controller'
 

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { type Chart, type HelmVersion, Installation, STORED } from './installation.js'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { type Chart, type HelmVersion, Installation, STORED } from './installation.ts'
 
 /** Installs `chart` with one Helm. With the other, upgrades twice, rolls back twice and uninstalls. */
 export async function expectRecordsToSurvive(

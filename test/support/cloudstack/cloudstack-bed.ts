@@ -1,9 +1,9 @@
-import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.js'
-import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
-import type { SimulatedClusterOptions } from '../../../simulation/cluster.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isReady } from '../rollout/batch-nodes.js'
-import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.js'
+import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.ts'
+import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.ts'
+import type { SimulatedClusterOptions } from '../../../simulation/cluster.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { isReady } from '../rollout/batch-nodes.ts'
+import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.ts'
 
 /** Runs rollouts on a simulated CloudStack. Its URL and keys are in environment variables, which the worker reads. */
 export class CloudStackBed {

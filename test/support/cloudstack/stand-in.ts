@@ -1,11 +1,11 @@
-import { SimulatedCloud, type SimulatedCloudOptions } from '../../../simulation/cloud/cloud.js'
-import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.js'
-import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
-import { PortError } from '../../../src/ports/errors.js'
-import { cloudStackEnvironment } from '../../../src/providers/cloudstack/environment.js'
-import { CloudStackMachines } from '../../../src/providers/cloudstack/machines.js'
-import type { OfferingRules } from '../../../src/providers/cloudstack/offerings.js'
-import { aNode } from '../builders.js'
+import { SimulatedCloud, type SimulatedCloudOptions } from '../../../simulation/cloud/cloud.ts'
+import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.ts'
+import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.ts'
+import { PortError } from '../../../src/ports/errors.ts'
+import { cloudStackEnvironment } from '../../../src/providers/cloudstack/environment.ts'
+import { CloudStackMachines } from '../../../src/providers/cloudstack/machines.ts'
+import type { OfferingRules } from '../../../src/providers/cloudstack/offerings.ts'
+import { aNode } from '../builders.ts'
 
 export interface CloudStackUnderTest {
   readonly cloud: SimulatedCloud

@@ -6,9 +6,9 @@ import { ensureCloudNativePg } from '../../../scripts/programs/cloudnative-pg.mj
 import { ensureDnsmasq } from '../../../scripts/programs/cluster-programs.mjs'
 import { DATABASE_UID } from '../../../scripts/programs/database-image.mjs'
 import { ensureOperatorImage, OPERATOR_IMAGE } from '../../../scripts/programs/postgres-images.mjs'
-import { waitUntil } from '../wait.js'
-import { type Cluster, isReady, PATIENTLY } from './cluster.js'
-import { addSharedVolume, VOLUME_SIZE } from './database-bed.js'
+import { waitUntil } from '../wait.ts'
+import { type Cluster, isReady, PATIENTLY } from './cluster.ts'
+import { addSharedVolume, VOLUME_SIZE } from './database-bed.ts'
 
 const CLUSTERS = '/apis/postgresql.cnpg.io/v1/namespaces/default/clusters'
 const DNSMASQ = '/srv/dnsmasq'

@@ -1,10 +1,10 @@
 import { expect, onTestFinished } from 'vitest'
 import { UPGRADE, type Upgrade } from '../../../scripts/programs/cluster-programs.mjs'
-import { Installation, type RolloutEnd, type Spec } from './installation.js'
-import { isReady, NODES, RealCluster } from './real-cluster.js'
-import { type Release, specOfRelease } from './release.js'
-import { type Traffic, underTraffic } from './traffic.js'
-import { AGENT, SINGLE, WEB, type Workload } from './workloads.js'
+import { Installation, type RolloutEnd, type Spec } from './installation.ts'
+import { isReady, NODES, RealCluster } from './real-cluster.ts'
+import { type Release, specOfRelease } from './release.ts'
+import { type Traffic, underTraffic } from './traffic.ts'
+import { AGENT, SINGLE, WEB, type Workload } from './workloads.ts'
 
 /** A bad release runs into these limits. They are long enough for a restored node on a busy machine. */
 const SHORT_LIMITS: Partial<Spec> = { verify: { timeout: 45 }, drain: { timeout: 45 }, workloads: { timeout: 30 } }

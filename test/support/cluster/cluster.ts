@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from '../../../scripts/cache.mjs'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
-import { objectsOf, type Workload } from './workloads.js'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
+import { objectsOf, type Workload } from './workloads.ts'
 
 /** Options of `waitUntil` for the real cluster, which is slow on a busy machine. */
 export const PATIENTLY = { timeoutMs: 240_000, everyMs: 500 } as const

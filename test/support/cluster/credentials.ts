@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import type { KubeApiAccess } from '../../../simulation/kube-api.js'
-import { type Certificate, CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
-import { kubeconfigText } from '../kubernetes/kubeconfig.js'
+import type { KubeApiAccess } from '../../../simulation/kube-api.ts'
+import { type Certificate, CertificateAuthority } from '../../../simulation/kubernetes/certificate.ts'
+import { kubeconfigText } from '../kubernetes/kubeconfig.ts'
 
 export const ADMIN = 'admin'
 export const KUBE_PROXY = 'system:kube-proxy'

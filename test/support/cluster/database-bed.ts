@@ -1,11 +1,11 @@
 import { onTestFinished } from 'vitest'
 import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
 import { DATABASE_UID } from '../../../scripts/programs/database-image.mjs'
-import type { Cluster } from './cluster.js'
-import { installClient, type Seen } from './database-client.js'
-import { HostDriver } from './host-driver.js'
-import { allowStartFirst, Installation, type Spec } from './installation.js'
-import { NODES, RealCluster } from './real-cluster.js'
+import type { Cluster } from './cluster.ts'
+import { installClient, type Seen } from './database-client.ts'
+import { HostDriver } from './host-driver.ts'
+import { allowStartFirst, Installation, type Spec } from './installation.ts'
+import { NODES, RealCluster } from './real-cluster.ts'
 
 /** All hosts have this folder (simulation/hosts/host.sh). */
 export const SHARED_FOLDER = '/srv/shared'

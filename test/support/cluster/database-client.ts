@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ensureDatabaseImage } from '../../../scripts/programs/database-image.mjs'
-import { waitUntil } from '../wait.js'
-import { type Cluster, PATIENTLY } from './cluster.js'
-import { lostWrites, outagesInSeconds, type Write } from './writes.js'
+import { waitUntil } from '../wait.ts'
+import { type Cluster, PATIENTLY } from './cluster.ts'
+import { lostWrites, outagesInSeconds, type Write } from './writes.ts'
 
 const ROOT = '/srv/client'
 

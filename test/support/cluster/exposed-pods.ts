@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Cluster, PATIENTLY } from './cluster.js'
-import type { Workload } from './workloads.js'
+import { type Cluster, PATIENTLY } from './cluster.ts'
+import type { Workload } from './workloads.ts'
 
 /** Returns the names of the workload's pods that are on a rebooted node at any time until `end`. */
 export async function podsOnRebootedNodes(

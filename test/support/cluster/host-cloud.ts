@@ -1,7 +1,7 @@
 import { cpus } from 'node:os'
-import { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import { SimulatedCloud } from '../../../simulation/cloud/cloud.ts'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
 
 export const CLUSTER = 'real'
 

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import { jsonBody, LocalServer, sendJson } from '../../../simulation/local-server.js'
-import type { DescribedMachine, ProgramAnswer, ProgramChange, ProgramRequest } from '../../../src/ports/program.js'
-import { CLUSTER } from './host-cloud.js'
+import type { SimulatedCloud } from '../../../simulation/cloud/cloud.ts'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import { jsonBody, LocalServer, sendJson } from '../../../simulation/local-server.ts'
+import type { DescribedMachine, ProgramAnswer, ProgramChange, ProgramRequest } from '../../../src/ports/program.ts'
+import { CLUSTER } from './host-cloud.ts'
 
 /** A driver of the provider `program` for a cloud of hosts. This process owns the hosts, so the program calls it. */
 export class HostDriver {

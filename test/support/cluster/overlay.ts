@@ -1,6 +1,6 @@
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import { POD_RANGE, podRangeOf, runAtBoot } from './host-setup.js'
-import type { RealCluster } from './real-cluster.js'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import { POD_RANGE, podRangeOf, runAtBoot } from './host-setup.ts'
+import type { RealCluster } from './real-cluster.ts'
 
 const PORT = 8472
 const FIREWALL_RULE = `INPUT -p udp --dport ${PORT} -j DROP`

@@ -4,14 +4,14 @@ import {
   ensureClusterPrograms,
   type Upgrade,
 } from '../../../scripts/programs/cluster-programs.mjs'
-import type { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
-import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
-import { Cluster, isReady, PATIENTLY, requireIsolation } from './cluster.js'
-import { ADMIN, Credentials } from './credentials.js'
-import { startHostCloud } from './host-cloud.js'
-import { setUpControlPlane, setUpNode } from './host-setup.js'
+import type { SimulatedCloud } from '../../../simulation/cloud/cloud.ts'
+import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { KubeApi, type KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
+import { Cluster, isReady, PATIENTLY, requireIsolation } from './cluster.ts'
+import { ADMIN, Credentials } from './credentials.ts'
+import { startHostCloud } from './host-cloud.ts'
+import { setUpControlPlane, setUpNode } from './host-setup.ts'
 
 export { isReady, PATIENTLY }
 

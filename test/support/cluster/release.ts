@@ -1,8 +1,8 @@
 import { copyFile, mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { stringify } from 'yaml'
-import type { Spec } from './installation.js'
-import type { RealCluster } from './real-cluster.js'
+import type { Spec } from './installation.ts'
+import type { RealCluster } from './real-cluster.ts'
 
 /** Shorter than the defaults. The health commands are noderoll's own. */
 const HEALTH = { delay: 1, period: 1, timeout: 20 }

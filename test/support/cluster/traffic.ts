@@ -1,8 +1,8 @@
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
-import { type Cluster, PATIENTLY } from './cluster.js'
-import { BIN } from './host-setup.js'
-import { PORT, type Workload } from './workloads.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
+import { type Cluster, PATIENTLY } from './cluster.ts'
+import { BIN } from './host-setup.ts'
+import { PORT, type Workload } from './workloads.ts'
 
 const OUTPUT = '/tmp/requests.jsonl'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { lostWrites, outagesInSeconds, type Write } from './writes.js'
+import { lostWrites, outagesInSeconds, type Write } from './writes.ts'
 
 /** Each character is a quarter of a second: `+` an acknowledged write, `x` a failed one, and `.` no answer yet. */
 function writesOf(story: string): Write[] {

@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
-import type { Endpoint } from '../../../src/core/access/endpoints.js'
-import type { Sample } from '../../../src/ports/endpoints.js'
-import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.js'
-import { deadline } from '../deadline.js'
-import { freePort } from '../run/ports.js'
-import { ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import { startReceiver } from './receiver.js'
+import type { Endpoint } from '../../../src/core/access/endpoints.ts'
+import type { Sample } from '../../../src/ports/endpoints.ts'
+import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.ts'
+import { deadline } from '../deadline.ts'
+import { freePort } from '../run/ports.ts'
+import { ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import { startReceiver } from './receiver.ts'
 
 export interface Prometheus {
   readonly endpoint: Endpoint

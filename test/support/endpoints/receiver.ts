@@ -5,8 +5,8 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Endpoint } from '../../../src/core/access/endpoints.js'
-import { bytesOf } from '../http-messages.js'
+import type { Endpoint } from '../../../src/core/access/endpoints.ts'
+import { bytesOf } from '../http-messages.ts'
 
 export interface Call {
   readonly path: string

@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest'
-import { SimulatedHetzner } from '../../../simulation/hetzner/hetzner.js'
-import type { TestPlatform } from '../platforms/platform.js'
+import { SimulatedHetzner } from '../../../simulation/hetzner/hetzner.ts'
+import type { TestPlatform } from '../platforms/platform.ts'
 
 const SMALL = { name: 'cx23', cpu: 2, memoryMiB: 4096 }
 const LARGE = { name: 'cx33', cpu: 4, memoryMiB: 8192 }

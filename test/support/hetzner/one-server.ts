@@ -1,11 +1,11 @@
 import { onTestFinished, vi } from 'vitest'
-import type { SimulatedHetzner } from '../../../simulation/hetzner/hetzner.js'
-import type { SimulatedProject } from '../../../simulation/hetzner/project.js'
-import type { Server } from '../../../simulation/hetzner/resources.js'
-import type { ProgramAnswer, Verb } from '../../../src/ports/program.js'
-import { type About, Driver } from '../../../src/providers/program/driver.js'
-import { deadline } from '../deadline.js'
-import { startHetzner } from './hetzner-platform.js'
+import type { SimulatedHetzner } from '../../../simulation/hetzner/hetzner.ts'
+import type { SimulatedProject } from '../../../simulation/hetzner/project.ts'
+import type { Server } from '../../../simulation/hetzner/resources.ts'
+import type { ProgramAnswer, Verb } from '../../../src/ports/program.ts'
+import { type About, Driver } from '../../../src/providers/program/driver.ts'
+import { deadline } from '../deadline.ts'
+import { startHetzner } from './hetzner-platform.ts'
 
 export interface OneServer {
   readonly hetzner: SimulatedHetzner

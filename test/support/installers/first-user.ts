@@ -1,12 +1,12 @@
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import { outputOf } from '../archive/unpacked-archive.js'
-import type { TestPlatform } from '../platforms/platform.js'
-import { isCordoned } from '../rollout/batch-nodes.js'
-import type { CommandBed } from '../rollout/command.js'
-import { marksOf, type RolloutBed } from '../rollout/rollout-bed.js'
-import { commandsFor } from '../rollout/run-commands.js'
+import { outputOf } from '../archive/unpacked-archive.ts'
+import type { TestPlatform } from '../platforms/platform.ts'
+import { isCordoned } from '../rollout/batch-nodes.ts'
+import type { CommandBed } from '../rollout/command.ts'
+import { marksOf, type RolloutBed } from '../rollout/rollout-bed.ts'
+import { commandsFor } from '../rollout/run-commands.ts'
 
 /** A cluster as an installer leaves it, with the variables of its user. */
 export interface Installed {

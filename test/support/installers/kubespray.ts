@@ -1,11 +1,11 @@
 import { onTestFinished } from 'vitest'
-import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { describeApiServer } from '../kubernetes/kubeadm-pods.js'
-import { RolloutBed } from '../rollout/rollout-bed.js'
-import { HostedControlPlane } from '../ssh/hosted-control-plane.js'
-import { usersSetup } from '../ssh/users-setup.js'
-import type { Installed } from './first-user.js'
-import { startOnHetzner } from './layout.js'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { describeApiServer } from '../kubernetes/kubeadm-pods.ts'
+import { RolloutBed } from '../rollout/rollout-bed.ts'
+import { HostedControlPlane } from '../ssh/hosted-control-plane.ts'
+import { usersSetup } from '../ssh/users-setup.ts'
+import type { Installed } from './first-user.ts'
+import { startOnHetzner } from './layout.ts'
 
 /**
  * Kubespray with two control nodes. etcd is a service of systemd, and its third member runs on w-1. These three hosts

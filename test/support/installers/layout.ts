@@ -1,11 +1,11 @@
 import { onTestFinished } from 'vitest'
-import { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import { startHetzner } from '../hetzner/hetzner-platform.js'
-import { followVms } from '../platforms/follow-vms.js'
-import type { NamedSize, TestPlatform, TestVm } from '../platforms/platform.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { SimulatedVCenter } from '../vsphere/simulated-vcenter.js'
+import { SimulatedCloud } from '../../../simulation/cloud/cloud.ts'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import { startHetzner } from '../hetzner/hetzner-platform.ts'
+import { followVms } from '../platforms/follow-vms.ts'
+import type { NamedSize, TestPlatform, TestVm } from '../platforms/platform.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { SimulatedVCenter } from '../vsphere/simulated-vcenter.ts'
 
 /** The nodes c-1, c-2, … and w-1, w-2, …. One with its own `providerId` gets no VM on the platform. */
 export type Layout = Readonly<Record<string, Partial<SimulatedMachine>>>

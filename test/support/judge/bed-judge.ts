@@ -1,9 +1,9 @@
 import { activityInfo } from '@temporalio/activity'
 import { Client, type WorkflowHandle } from '@temporalio/client'
-import type { SimulatedCluster } from '../../../simulation/cluster.js'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { Judge, type Witness } from './judge.js'
-import { readWorld, type World } from './world.js'
+import type { SimulatedCluster } from '../../../simulation/cluster.ts'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { Judge, type Witness } from './judge.ts'
+import { readWorld, type World } from './world.ts'
 
 interface Bed {
   readonly kube: { readonly api: KubeApi }

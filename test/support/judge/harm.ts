@@ -1,4 +1,4 @@
-import type { Server, Workload, World } from './world.js'
+import type { Server, Workload, World } from './world.ts'
 
 /** Returns each way in which the world is less healthy than before. `excused` has names of nodes and workloads. */
 export function harmBetween(before: World, after: World, excused: ReadonlySet<string> = new Set()): string[] {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, defaultPayloadConverter, WorkflowFailedError, type WorkflowHandle } from '@temporalio/client'
-import { asIfHealthy, harmBetween } from './harm.js'
-import type { World } from './world.js'
+import { asIfHealthy, harmBetween } from './harm.ts'
+import type { World } from './world.ts'
 
 /** Null if the cluster could not be read. */
 type Baseline = Promise<World | null>

@@ -1,6 +1,6 @@
-import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import type { Witness } from './judge.js'
+import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.ts'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import type { Witness } from './judge.ts'
 
 interface Request {
   readonly task?: string | { readonly name?: string; readonly reboot?: string; readonly exclude?: readonly string[] }

@@ -1,6 +1,6 @@
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
-import type { ContainerReport } from '../../../simulation/kubelets/container.js'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
+import type { ContainerReport } from '../../../simulation/kubelets/container.ts'
 
 /** A machine with its Node. One of the two can be missing. */
 export interface Server {

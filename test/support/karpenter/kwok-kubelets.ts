@@ -1,11 +1,11 @@
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { type KubeletScript, NO_ODDITIES } from '../../../simulation/kubelets/kubelet-script.js'
-import { renewLease } from '../../../simulation/kubelets/node-lease.js'
-import { type NodeObject, readyOf, readyPatch } from '../../../simulation/kubelets/node-object.js'
-import type { PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { Pods } from '../../../simulation/kubelets/pods.js'
-import { watchLoop } from '../../../simulation/kubelets/watch-loop.js'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { type KubeletScript, NO_ODDITIES } from '../../../simulation/kubelets/kubelet-script.ts'
+import { renewLease } from '../../../simulation/kubelets/node-lease.ts'
+import { type NodeObject, readyOf, readyPatch } from '../../../simulation/kubelets/node-object.ts'
+import type { PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { Pods } from '../../../simulation/kubelets/pods.ts'
+import { watchLoop } from '../../../simulation/kubelets/watch-loop.ts'
 
 /** A network plugin removes such a taint. Without it, a Node of kwok would get pods before it is Ready. */
 export const STARTUP_TAINT = { key: 'example.com/network-not-ready', effect: 'NoSchedule' }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import type { Cluster } from '../cluster/cluster.js'
-import type { Write } from '../cluster/writes.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import type { Cluster } from '../cluster/cluster.ts'
+import type { Write } from '../cluster/writes.ts'
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps'
 const PAUSE_MS = 200

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import { KUBELET_SETTINGS, POD_RANGE, SERVICE_RANGE } from '../cluster/host-setup.js'
-import { runAsRoot } from './host-setup.js'
-import { IMAGE_REPOSITORY } from './mirror.js'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import { KUBELET_SETTINGS, POD_RANGE, SERVICE_RANGE } from '../cluster/host-setup.ts'
+import { runAsRoot } from './host-setup.ts'
+import { IMAGE_REPOSITORY } from './mirror.ts'
 
 const apiVersion = 'kubeadm.k8s.io/v1beta4'
 

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
-import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.ts'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
 import {
   CONTAINERD_CONFIG,
   CONTAINERD_UNIT,
@@ -13,8 +13,8 @@ import {
   kubeProxy,
   PROXY_KUBECONFIG,
   podNetwork,
-} from '../cluster/host-setup.js'
-import { IMAGE_REPOSITORY, MIRROR, repositoryUrl } from './mirror.js'
+} from '../cluster/host-setup.ts'
+import { IMAGE_REPOSITORY, MIRROR, repositoryUrl } from './mirror.ts'
 
 export const KUBERNETES_SOURCE = '/etc/apt/sources.list.d/kubernetes.list'
 /** Stands for the packages of the operating system. */

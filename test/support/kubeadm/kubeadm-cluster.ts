@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { ensureKubeadmPrograms, type KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
-import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
-import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'
-import { Cluster, isReady, PATIENTLY, requireIsolation } from '../cluster/cluster.js'
-import { startRepository } from '../ssh/start-repository.js'
-import { waitUntil } from '../wait.js'
-import { bootstrap } from './bootstrap.js'
-import { SYSTEM_PACKAGE, setUpBalancer, setUpNode, startKubeProxy } from './host-setup.js'
-import { Mirror } from './mirror.js'
+import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.ts'
+import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { KubeApi, type KubeObject } from '../../../simulation/kube-api.ts'
+import { Cluster, isReady, PATIENTLY, requireIsolation } from '../cluster/cluster.ts'
+import { startRepository } from '../ssh/start-repository.ts'
+import { waitUntil } from '../wait.ts'
+import { bootstrap } from './bootstrap.ts'
+import { SYSTEM_PACKAGE, setUpBalancer, setUpNode, startKubeProxy } from './host-setup.ts'
+import { Mirror } from './mirror.ts'
 
 export const CONTROL_NODES: readonly string[] = ['c-1', 'c-2', 'c-3']
 export const WORKERS: readonly string[] = ['w-1', 'w-2']

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
-import { DEB } from '../../../simulation/hosts/packages/deb.js'
-import { buildRepository } from './packages.js'
+import { DEB } from '../../../simulation/hosts/packages/deb.ts'
+import { buildRepository } from './packages.ts'
 
 /** The name of the mirror in the file /etc/hosts of each host. */
 export const MIRROR = 'mirror.test'

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { PackageFormat } from '../../../simulation/hosts/packages/package-format.js'
+import type { PackageFormat } from '../../../simulation/hosts/packages/package-format.ts'
 
 const KUBELET_UNIT = `[Unit]
 After=containerd.service

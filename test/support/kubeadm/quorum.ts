@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KubeadmCluster } from './kubeadm-cluster.js'
+import type { KubeadmCluster } from './kubeadm-cluster.ts'
 
 const PKI = '/etc/kubernetes/pki/etcd'
 const EVERY_MS = 500

@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
 
 const ADMISSION = '/apis/admissionregistration.k8s.io/v1'
 const POLICIES = `${ADMISSION}/validatingadmissionpolicies`

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { open, stat } from 'node:fs/promises'
-import { KubeApi } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
+import { KubeApi } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
 
 /** One request to an API server, and its response. */
 export interface AuditRecord {

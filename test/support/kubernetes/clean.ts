@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { parseAllDocuments } from 'yaml'
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
-import type { ControlPlaneClient } from './control-plane.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
+import type { ControlPlaneClient } from './control-plane.ts'
 
 /**
  * The resources to delete, in this order. Webhooks and policies come first, because they can reject requests.

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, randomUUID } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { selfSigned } from './certificates.js'
+import { selfSigned } from './certificates.ts'
 
 export const CONTROLLER_MANAGER = 'system:kube-controller-manager'
 export const SCHEDULER = 'system:kube-scheduler'

@@ -6,10 +6,10 @@ import {
   type EmbeddedKubernetes,
   type Pausable,
   startEmbeddedKubernetes,
-} from '../../../simulation/kubernetes/embedded-kubernetes.js'
-import { freePort } from '../run/ports.js'
-import { AuditLog, type AuditRecord } from './audit.js'
-import { ControlPlaneClient } from './control-plane.js'
+} from '../../../simulation/kubernetes/embedded-kubernetes.ts'
+import { freePort } from '../run/ports.ts'
+import { AuditLog, type AuditRecord } from './audit.ts'
+import { ControlPlaneClient } from './control-plane.ts'
 
 /** True if tests use the embedded Kubernetes (`npm test`) and not a real control plane (`npm run test:real`). */
 export function onlyEmbedded(): boolean {

@@ -2,11 +2,11 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Agent, request } from 'undici'
 import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
-import { freePort } from '../run/ports.js'
-import { type ManagedProcess, ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import { type Certificate, selfSigned } from './certificates.js'
-import { etcdArguments } from './etcd-arguments.js'
+import { freePort } from '../run/ports.ts'
+import { type ManagedProcess, ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import { type Certificate, selfSigned } from './certificates.ts'
+import { etcdArguments } from './etcd-arguments.ts'
 
 export interface RealMember {
   readonly name: string

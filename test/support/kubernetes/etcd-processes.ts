@@ -1,8 +1,8 @@
-import { freePort } from '../run/ports.js'
-import type { ManagedProcess, ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import { type EtcdUrls, etcdArguments } from './etcd-arguments.js'
-import type { PeerNetwork } from './peer-network.js'
+import { freePort } from '../run/ports.ts'
+import type { ManagedProcess, ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import { type EtcdUrls, etcdArguments } from './etcd-arguments.ts'
+import type { PeerNetwork } from './peer-network.ts'
 
 /** Starts an etcd with `etcdMembers` members, without TLS. Each member serves its metrics at a separate URL. */
 export async function startEtcd(

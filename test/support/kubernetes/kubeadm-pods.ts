@@ -1,4 +1,4 @@
-import type { KubeApi } from '../../../simulation/kube-api.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
 
 const PODS = '/api/v1/namespaces/kube-system/pods'
 

@@ -1,14 +1,14 @@
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { freePort } from '../run/ports.js'
-import { ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import type { ControlPlaneClient } from './control-plane.js'
-import { etcdArguments } from './etcd-arguments.js'
-import { etcdCall } from './etcd-call.js'
-import type { StackedControlPlane } from './stacked-control-plane.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { freePort } from '../run/ports.ts'
+import { ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import type { ControlPlaneClient } from './control-plane.ts'
+import { etcdArguments } from './etcd-arguments.ts'
+import { etcdCall } from './etcd-call.ts'
+import type { StackedControlPlane } from './stacked-control-plane.ts'
 
 interface Status {
   readonly header: { readonly member_id: string }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { withProvenBootIds } from '../../../src/providers/kubernetes/nodes/boot-ids.js'
-import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { withProvenBootIds } from '../../../src/providers/kubernetes/nodes/boot-ids.ts'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
 
 const FOLDER = new URL('../../fixtures/real-objects/', import.meta.url)
 

@@ -1,8 +1,8 @@
-import type { SimulatedCluster } from '../../../simulation/cluster.js'
-import type { ManagedProcess } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import { type ControlPlane, ControlPlaneClient, type ControlPlaneOptions, startControlPlane } from './control-plane.js'
-import type { ControlPlanePart } from './embedded-control-plane.js'
+import type { SimulatedCluster } from '../../../simulation/cluster.ts'
+import type { ManagedProcess } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import { type ControlPlane, ControlPlaneClient, type ControlPlaneOptions, startControlPlane } from './control-plane.ts'
+import type { ControlPlanePart } from './embedded-control-plane.ts'
 
 /**
  * A control plane of real etcd members and API servers. Each process runs only while its simulated machine is on. If

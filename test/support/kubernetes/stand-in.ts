@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
-import type { KubernetesAccess } from '../../../src/core/model/spec.js'
+import type { KubernetesAccess } from '../../../src/core/model/spec.ts'
 
 export interface StandIn {
   readonly url: string

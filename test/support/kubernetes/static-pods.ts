@@ -1,7 +1,7 @@
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import type { ControlPlanePod } from '../../../src/ports/cluster.js'
-import { PortError } from '../../../src/ports/errors.js'
-import type { EtcdCluster } from '../../../src/providers/etcd/control-planes.js'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import type { ControlPlanePod } from '../../../src/ports/cluster.ts'
+import { PortError } from '../../../src/ports/errors.ts'
+import type { EtcdCluster } from '../../../src/providers/etcd/control-planes.ts'
 
 /** A cluster with these static pods and nodes, without credentials and without a proxy. */
 export function clusterWith(pods: ControlPlanePod[] = [], nodes: NodeRecord[] = []): EtcdCluster {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { parseAllDocuments } from 'yaml'
-import { type EmbeddedKubernetes, startEmbeddedKubernetes } from '../../../simulation/kubernetes/embedded-kubernetes.js'
+import { type EmbeddedKubernetes, startEmbeddedKubernetes } from '../../../simulation/kubernetes/embedded-kubernetes.ts'
 
 export const READER = 'system:serviceaccount:kube-system:noderoll-read-only'
 

@@ -1,5 +1,5 @@
-import { compiled } from '../run/compiled.js'
-import type { TestHypervisor } from './hypervisor.js'
+import { compiled } from '../run/compiled.ts'
+import type { TestHypervisor } from './hypervisor.ts'
 
 /** Returns the driver for libvirt as an ordinary program, which needs no compiler at each start. */
 export async function compiledDriver(hypervisor: TestHypervisor): Promise<string> {

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { onPath, run } from '../../../scripts/cache.mjs'
 import { ensureLibvirt } from '../../../scripts/programs/libvirt/libvirt.mjs'
-import { ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
+import { ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
 
 const SCRIPT = fileURLToPath(new URL('hypervisor.sh', import.meta.url))
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { truncate } from 'node:fs/promises'
-import { waitUntil } from '../wait.js'
-import type { TestHypervisor } from './hypervisor.js'
+import { waitUntil } from '../wait.ts'
+import type { TestHypervisor } from './hypervisor.ts'
 
 /** The whole guest: x86 code that obeys the power button. */
 const BOOT_SECTOR = [

@@ -4,16 +4,16 @@ import {
   type SimulatedEvent,
   SimulatedScheduledEvents,
   TERMINATE_NOTIFICATION,
-} from '../../../simulation/arm/scheduled-events.js'
-import type { NoticeSettings } from '../../../src/api/notices.js'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
-import { ScaleSetBed } from '../azure/scale-set-bed.js'
-import { PODS, runWorkload, type WorkloadOptions } from '../rollout/batch-pods.js'
-import { type LocalWorker, startLocalWorker } from '../rollout/local-worker.js'
-import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.js'
-import { waitUntil } from '../wait.js'
-import { Agents, noticeSettings } from './agents.js'
+} from '../../../simulation/arm/scheduled-events.ts'
+import type { NoticeSettings } from '../../../src/api/notices.ts'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
+import { ScaleSetBed } from '../azure/scale-set-bed.ts'
+import { PODS, runWorkload, type WorkloadOptions } from '../rollout/batch-pods.ts'
+import { type LocalWorker, startLocalWorker } from '../rollout/local-worker.ts'
+import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.ts'
+import { waitUntil } from '../wait.ts'
+import { Agents, noticeSettings } from './agents.ts'
 
 /** The instance that most tests interrupt. */
 export const VM = 'workers_1'

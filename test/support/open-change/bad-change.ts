@@ -1,6 +1,6 @@
-import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
-import { type KubeletScript, NO_ODDITIES } from '../../../simulation/kubelets/kubelet-script.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.ts'
+import { type KubeletScript, NO_ODDITIES } from '../../../simulation/kubelets/kubelet-script.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
 
 /**
  * Makes the kubelet of each machine misbehave while the machine has the change. So the damage spreads with the change,

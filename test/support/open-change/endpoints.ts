@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest'
-import { type Answer, type Call, type Receiver, startReceiver } from '../endpoints/receiver.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
+import { type Answer, type Call, type Receiver, startReceiver } from '../endpoints/receiver.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
 
 export const NO_ERRORS = { name: 'errors', endpoint: 'metrics', query: 'errors', max: 0 }
 

@@ -1,5 +1,5 @@
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.ts'
 
 interface OpenChange {
   readonly pool: string

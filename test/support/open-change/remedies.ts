@@ -1,8 +1,8 @@
-import type { Remedy, RemedyKind } from '../../../src/client/index.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { patchNode } from '../rollout/batch-nodes.js'
-import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.js'
-import { sayEnd } from './ends.js'
+import type { Remedy, RemedyKind } from '../../../src/client/index.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { patchNode } from '../rollout/batch-nodes.ts'
+import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.ts'
+import { sayEnd } from './ends.ts'
 
 export function remediesOf(end: RolloutEnd): readonly Remedy[] {
   return (end.kind === 'failed' && end.remedies) || []

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { onTestFinished } from 'vitest'
 import { cacheFolder, fillOnce, run } from '../../../scripts/cache.mjs'
-import type { PlatformVms } from '../platforms/platform.js'
-import { CREDENTIAL, loginAt } from './example-driver.js'
+import type { PlatformVms } from '../platforms/platform.ts'
+import { CREDENTIAL, loginAt } from './example-driver.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 /** Nova answers one request at a time, so a test that polls it must leave room for the driver. */

@@ -1,9 +1,9 @@
 // Follows CloudNativePG 1.30.2: pkg/specs/pods.go, pkg/specs/poddisruptionbudget.go, and
 // `setPrimaryOnSchedulableNode` in internal/controller/replicas.go.
 
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { isReady, POD_TIMES, type PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { type Api, budgetsIn, NODES, named, networkVolume, type Operator, podsIn } from './operator.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { isReady, POD_TIMES, type PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { type Api, budgetsIn, NODES, named, networkVolume, type Operator, podsIn } from './operator.ts'
 
 interface Database {
   readonly name: string

@@ -1,9 +1,9 @@
 // Follows longhorn-manager 1.12.1: `createGenericManagerPodSpec` and `canDeleteInstanceManagerPDB` in
 // controller/instance_manager_controller.go.
 
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { POD_TIMES } from '../../../simulation/kubelets/pod-object.js'
-import { type Api, budgetsIn, NODES, named, type Operator, podsIn } from './operator.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { POD_TIMES } from '../../../simulation/kubelets/pod-object.ts'
+import { type Api, budgetsIn, NODES, named, type Operator, podsIn } from './operator.ts'
 
 interface Installation {
   readonly namespace?: string

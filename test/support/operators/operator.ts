@@ -1,4 +1,4 @@
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
 
 export type Api = Pick<KubeApi, 'call' | 'list'>
 

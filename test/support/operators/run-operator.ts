@@ -1,7 +1,7 @@
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { controller } from '../rollout/tied-pods.js'
-import { waitUntil } from '../wait.js'
-import { BUDGETS, type Operator } from './operator.js'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { controller } from '../rollout/tied-pods.ts'
+import { waitUntil } from '../wait.ts'
+import { BUDGETS, type Operator } from './operator.ts'
 
 /** Runs the operator until `act` has ended. `act` begins when budgets protect this many healthy pods. */
 export async function withOperator<T>(

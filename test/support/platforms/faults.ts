@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { TEST_ACCESS } from '../rollout/access.js'
-import { describeRollout } from '../rollout/describe-rollout.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { expectInService, startNodesOn } from './nodes-on-platform.js'
-import type { StartPlatform, TestPlatform } from './platform.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { TEST_ACCESS } from '../rollout/access.ts'
+import { describeRollout } from '../rollout/describe-rollout.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { expectInService, startNodesOn } from './nodes-on-platform.ts'
+import type { StartPlatform, TestPlatform } from './platform.ts'
 
 const DONE = { kind: 'completed', result: { outcome: 'done' } }
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { SimulatedCluster } from '../../../simulation/cluster.js'
-import type { TestPlatform } from './platform.js'
+import type { SimulatedCluster } from '../../../simulation/cluster.ts'
+import type { TestPlatform } from './platform.ts'
 
 type Vms = Pick<TestPlatform, 'states'>
 

@@ -1,11 +1,11 @@
 import { expect, onTestFinished } from 'vitest'
-import { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
-import { describeApiServer } from '../kubernetes/kubeadm-pods.js'
-import { StackedControlPlane } from '../kubernetes/stacked-control-plane.js'
-import { isCordoned } from '../rollout/batch-nodes.js'
-import { marksOf, RolloutBed } from '../rollout/rollout-bed.js'
-import { followVms } from './follow-vms.js'
-import type { NamedSize, PlatformVms, TestVm } from './platform.js'
+import { SimulatedCloud } from '../../../simulation/cloud/cloud.ts'
+import { describeApiServer } from '../kubernetes/kubeadm-pods.ts'
+import { StackedControlPlane } from '../kubernetes/stacked-control-plane.ts'
+import { isCordoned } from '../rollout/batch-nodes.ts'
+import { marksOf, RolloutBed } from '../rollout/rollout-bed.ts'
+import { followVms } from './follow-vms.ts'
+import type { NamedSize, PlatformVms, TestVm } from './platform.ts'
 
 /** Starts a cluster whose nodes run on new VMs of the platform. The VM `spare` is not a node. */
 export async function startNodesOn(

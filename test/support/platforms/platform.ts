@@ -1,5 +1,5 @@
-import type { ExactSize } from '../../../src/core/program/size-name.js'
-import type { Verb } from '../../../src/ports/program.js'
+import type { ExactSize } from '../../../src/core/program/size-name.ts'
+import type { Verb } from '../../../src/ports/program.ts'
 
 export interface NamedSize extends ExactSize {
   /** The offering, as a spec names it. */

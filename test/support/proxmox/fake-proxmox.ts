@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { pythonPackage } from '../../../scripts/cache.mjs'
-import { selfSigned } from '../kubernetes/certificates.js'
+import { selfSigned } from '../kubernetes/certificates.ts'
 
 export const PROXMOX_DRIVER = fileURLToPath(new URL('./sample-driver.mjs', import.meta.url))
 

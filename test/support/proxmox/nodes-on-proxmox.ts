@@ -1,6 +1,6 @@
-import { followVms } from '../platforms/follow-vms.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import type { FakeProxmox } from './fake-proxmox.js'
+import { followVms } from '../platforms/follow-vms.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import type { FakeProxmox } from './fake-proxmox.ts'
 
 type Nodes = Pick<RolloutBed, 'cluster'> & { readonly kube: Pick<RolloutBed['kube'], 'api'> }
 

@@ -1,5 +1,5 @@
-import { readPage } from '../recipes/page.js'
-import type { FakeProxmox } from './fake-proxmox.js'
+import { readPage } from '../recipes/page.ts'
+import type { FakeProxmox } from './fake-proxmox.ts'
 
 /** Leaves the token only the rights that the `pveum` commands of the manual grant. */
 export async function grantAsManual(pve: FakeProxmox): Promise<void> {

@@ -3,10 +3,10 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { runningDevServer } from '../../../src/local/dev-server.js'
-import { stopProcess } from '../../../src/local/processes.js'
-import { CommandProcess } from '../rollout/command.js'
-import { folderWith } from '../ssh/folder-with.js'
+import { runningDevServer } from '../../../src/local/dev-server.ts'
+import { stopProcess } from '../../../src/local/processes.ts'
+import { CommandProcess } from '../rollout/command.ts'
+import { folderWith } from '../ssh/folder-with.ts'
 
 interface Step {
   readonly if?: string

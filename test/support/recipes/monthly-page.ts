@@ -1,4 +1,4 @@
-import { readPage } from './page.js'
+import { readPage } from './page.ts'
 
 const { blocks } = readPage('patch-every-month')
 

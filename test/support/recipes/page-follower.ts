@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import type { CommandBed } from '../rollout/command.js'
-import { merged } from './demo-bed.js'
-import { expectPrinted } from './example.js'
-import type { Block } from './page.js'
+import type { CommandBed } from '../rollout/command.ts'
+import { merged } from './demo-bed.ts'
+import { expectPrinted } from './example.ts'
+import type { Block } from './page.ts'
 
 /**
  * Returns a function that runs the noderoll commands of a page, compares their output with its examples, and returns

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os'
-import type { Access } from '../../../src/core/access/access.js'
+import type { Access } from '../../../src/core/access/access.ts'
 
 const HERE = ['https://127.0.0.1:*', 'http://127.0.0.1:*']
 

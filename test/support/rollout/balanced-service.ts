@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest'
-import type { KubeApi } from '../../../simulation/kube-api.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
 
 export const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
 const SERVICES = '/api/v1/namespaces/default/services'

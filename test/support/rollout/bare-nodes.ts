@@ -1,4 +1,4 @@
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
 
 export const NODES = '/api/v1/nodes'
 

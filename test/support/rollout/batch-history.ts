@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import type { History } from '@temporalio/common/proto-utils'
-import type { NextBatch } from '../../../src/core/choice/next-batch.js'
-import { batchNodeName } from '../../../src/core/model/batch.js'
+import type { NextBatch } from '../../../src/core/choice/next-batch.ts'
+import { batchNodeName } from '../../../src/core/model/batch.ts'
 
 type HistoryEvent = NonNullable<History['events']>[number]
 

@@ -1,11 +1,11 @@
 import { expect, onTestFinished } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { Added } from '../../../src/core/model/marks.js'
-import type { AuditRecord } from '../kubernetes/audit.js'
-import { FaultProxy } from '../proxy.js'
-import { waitUntil } from '../wait.js'
-import type { Node, RolloutBed } from './rollout-bed.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { Added } from '../../../src/core/model/marks.ts'
+import type { AuditRecord } from '../kubernetes/audit.ts'
+import { FaultProxy } from '../proxy.ts'
+import { waitUntil } from '../wait.ts'
+import type { Node, RolloutBed } from './rollout-bed.ts'
 
 /** The labels, annotations and spec of each node. Tests compare them before and after a rollout. */
 export type Found = Readonly<Record<string, Pick<Node['metadata'], 'labels' | 'annotations'> & { spec: object }>>

@@ -1,8 +1,8 @@
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
-import type { AuditRecord } from '../kubernetes/audit.js'
-import type { RealControlPlane } from '../run/parts.js'
-import { waitUntil } from '../wait.js'
-import type { RolloutBed } from './rollout-bed.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
+import type { AuditRecord } from '../kubernetes/audit.ts'
+import type { RealControlPlane } from '../run/parts.ts'
+import { waitUntil } from '../wait.ts'
+import type { RolloutBed } from './rollout-bed.ts'
 
 export const PODS = '/api/v1/namespaces/default/pods'
 export const BUDGETS = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'

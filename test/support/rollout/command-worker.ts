@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../run/ports.js'
-import { waitUntil } from '../wait.js'
-import { TEST_ACCESS } from './access.js'
+import { freePort } from '../run/ports.ts'
+import { waitUntil } from '../wait.ts'
+import { TEST_ACCESS } from './access.ts'
 
 /** The workers of the releases refuse a field that they do not know. */
 const OF_ALL_RELEASES = { ...TEST_ACCESS, tasks: undefined }

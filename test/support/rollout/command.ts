@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Screen, type Size } from '../../cli/screen.js'
-import { compileCache, compiled } from '../run/compiled.js'
-import { waitUntil } from '../wait.js'
+import { Screen, type Size } from '../../cli/screen.ts'
+import { compileCache, compiled } from '../run/compiled.ts'
+import { waitUntil } from '../wait.ts'
 
 export interface Ended {
   readonly code: number | null

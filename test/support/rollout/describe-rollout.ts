@@ -1,6 +1,6 @@
 import { WorkflowNotFoundError } from '@temporalio/client'
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
-import { CLUSTER, RolloutBed, type RolloutBedOptions } from './rollout-bed.js'
+import { CLUSTER, RolloutBed, type RolloutBedOptions } from './rollout-bed.ts'
 
 /** Groups rollout tests. These tests share one `RolloutBed`, which is cleaned after each test. */
 export function describeRollout(

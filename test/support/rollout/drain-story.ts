@@ -1,6 +1,6 @@
-import { waitUntil } from '../wait.js'
-import { evictions } from './batch-pods.js'
-import { CLUSTER, type RolloutBed } from './rollout-bed.js'
+import { waitUntil } from '../wait.ts'
+import { evictions } from './batch-pods.ts'
+import { CLUSTER, type RolloutBed } from './rollout-bed.ts'
 
 /** Gives every machine except w-1 the offering `large`, so that a rollout to `large` changes only w-1. */
 export function onlyW1OutOfDate(bed: RolloutBed): void {

@@ -1,9 +1,9 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker'
-import type { HeartbeatDetails } from '../../../src/activities/run/attempt.js'
-import type { WorkLimit } from '../../../src/api/timing.js'
-import type { RecoveryJob } from '../../../src/api/workloads.js'
-import { MOST_TIMEOUTS } from '../../../src/core/workloads/workload.js'
-import { SLACK_SECONDS } from '../../../src/workflows/steps.js'
+import type { HeartbeatDetails } from '../../../src/activities/run/attempt.ts'
+import type { WorkLimit } from '../../../src/api/timing.ts'
+import type { RecoveryJob } from '../../../src/api/workloads.ts'
+import { MOST_TIMEOUTS } from '../../../src/core/workloads/workload.ts'
+import { SLACK_SECONDS } from '../../../src/workflows/steps.ts'
 
 /**
  * Ends the time limit of a step when one of its waits matches the pattern, as `ACTIVITY: REASON`. A short limit in the

@@ -1,8 +1,8 @@
-import type { PlanReport } from '../../../src/api/activities.js'
-import { BUDGETS } from './batch-pods.js'
-import { fewestAvailable, place } from './placed-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
-import { allowStartFirst } from './start-first-role.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import { BUDGETS } from './batch-pods.ts'
+import { fewestAvailable, place } from './placed-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
+import { allowStartFirst } from './start-first-role.ts'
 
 export interface SizedApp {
   /** The number of the worker node of each pod. */

@@ -1,9 +1,9 @@
 import { run } from '../../../scripts/cache.mjs'
-import { sayEnd } from '../open-change/ends.js'
-import { waitUntil } from '../wait.js'
-import { podsOf } from './batch-pods.js'
-import type { RolloutBed, RolloutEnd } from './rollout-bed.js'
-import { serving } from './workloads.js'
+import { sayEnd } from '../open-change/ends.ts'
+import { waitUntil } from '../wait.ts'
+import { podsOf } from './batch-pods.ts'
+import type { RolloutBed, RolloutEnd } from './rollout-bed.ts'
+import { serving } from './workloads.ts'
 
 export const RESIZE = { pools: { worker: { offering: 'large' } }, batchTimeout: '5m', drain: { timeout: '40s' } }
 

@@ -1,6 +1,6 @@
-import type { PlanReport } from '../../../src/api/activities.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { RolloutBed } from './rollout-bed.js'
+import type { PlanReport } from '../../../src/api/activities.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { RolloutBed } from './rollout-bed.ts'
 
 export async function planOf(bed: RolloutBed, spec: RolloutRequest): Promise<PlanReport> {
   return (await bed.startType('planRollout', spec)).result()

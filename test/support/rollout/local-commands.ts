@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ensureTemporalCli } from '../../../scripts/programs/temporal-cli.mjs'
-import { runningDevServer } from '../../../src/local/dev-server.js'
-import { stopProcess } from '../../../src/local/processes.js'
+import { runningDevServer } from '../../../src/local/dev-server.ts'
+import { stopProcess } from '../../../src/local/processes.ts'
 
 export async function temporalCli(): Promise<string> {
   return ensureTemporalCli()

@@ -1,4 +1,4 @@
-import type { KubeApi } from '../../../simulation/kube-api.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
 
 /** Returns a PersistentVolume with a claim of the same name. `spec` adds or replaces fields. */
 export function aVolume(name: string, spec: object): object {

@@ -1,7 +1,7 @@
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
-import { folderWith } from '../ssh/folder-with.js'
-import { CLUSTER, type RolloutBed } from './rollout-bed.js'
+import { folderWith } from '../ssh/folder-with.ts'
+import { CLUSTER, type RolloutBed } from './rollout-bed.ts'
 
 /** A driver for the simulated cloud, which has named sizes, providerIDs and operations. */
 const driverWith = (url: string, fault: string): string => `#!${process.execPath}

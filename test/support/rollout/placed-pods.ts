@@ -1,11 +1,11 @@
 import { onTestFinished } from 'vitest'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { type WatchHandlers, watchLoop } from '../../../simulation/kubelets/watch-loop.js'
-import { waitUntil } from '../wait.js'
-import { PODS } from './batch-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
-import { NEVER_READY, serving, setReady } from './workloads.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { type WatchHandlers, watchLoop } from '../../../simulation/kubelets/watch-loop.ts'
+import { waitUntil } from '../wait.ts'
+import { PODS } from './batch-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
+import { NEVER_READY, serving, setReady } from './workloads.ts'
 
 export interface Placement {
   readonly kind?: 'Deployment' | 'StatefulSet'

@@ -1,9 +1,9 @@
-import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
-import { isReady, POD_NEEDS, POD_TIMES, type PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { waitUntil } from '../wait.js'
-import { followPods } from './placed-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
-import { serving } from './workloads.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.ts'
+import { isReady, POD_NEEDS, POD_TIMES, type PodObject } from '../../../simulation/kubelets/pod-object.ts'
+import { waitUntil } from '../wait.ts'
+import { followPods } from './placed-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
+import { serving } from './workloads.ts'
 
 /** Returns the annotations of a pod that crashes on each node. */
 export function crashingAfter(ms: number): Record<string, string> {

@@ -1,9 +1,9 @@
-import type { Released } from '../../../src/api/activities.js'
-import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
-import { untilEvent } from './batch-nodes.js'
-import type { Node, RolloutBed, RolloutEnd } from './rollout-bed.js'
-import { writesSince } from './story-world.js'
+import type { Released } from '../../../src/api/activities.ts'
+import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.ts'
+import { untilEvent } from './batch-nodes.ts'
+import type { Node, RolloutBed, RolloutEnd } from './rollout-bed.ts'
+import { writesSince } from './story-world.ts'
 
 /** Starts a Temporal worker and a cluster, and stores the settings of the pool `worker` in noderoll's ConfigMap. */
 export async function storedWorkers(bed: RolloutBed, workers: number): Promise<void> {

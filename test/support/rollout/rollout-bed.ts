@@ -4,31 +4,31 @@ import {
   type SimulatedCluster,
   type SimulatedClusterOptions,
   startSimulatedCluster,
-} from '../../../simulation/cluster.js'
-import { staticPodsOf } from '../../../simulation/kubelets/static-pods.js'
-import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { BedJudge } from '../judge/bed-judge.js'
-import { grantNoderoll, isReadyPod } from '../kubernetes/bed.js'
-import { FaultProxy } from '../proxy.js'
+} from '../../../simulation/cluster.ts'
+import { staticPodsOf } from '../../../simulation/kubelets/static-pods.ts'
+import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { BedJudge } from '../judge/bed-judge.ts'
+import { grantNoderoll, isReadyPod } from '../kubernetes/bed.ts'
+import { FaultProxy } from '../proxy.ts'
 import {
   cleanCluster,
   type RealControlPlane,
   realControlPlane,
   realTemporal,
   requireTimeSkipping,
-} from '../run/parts.js'
-import { TEST_ACCESS } from './access.js'
-import { type LocalWorker, startLocalWorker } from './local-worker.js'
-import { endOf, type RolloutEnd } from './rollout-end.js'
-import type { StepHook } from './step-hook.js'
-import '../temporal/quiet-runtime.js'
-import { explainFailure } from '../temporal/explain-failure.js'
-import { StartedWorkflows } from '../temporal/started-workflows.js'
-import type { TemporalServer } from '../temporal/temporal.js'
-import { timeSkippingConnection } from '../temporal/time-skipping.js'
-import { waitUntil } from '../wait.js'
-import { WorkerProcess, type WorkerProcessSettings } from './worker-process.js'
+} from '../run/parts.ts'
+import { TEST_ACCESS } from './access.ts'
+import { type LocalWorker, startLocalWorker } from './local-worker.ts'
+import { endOf, type RolloutEnd } from './rollout-end.ts'
+import type { StepHook } from './step-hook.ts'
+import '../temporal/quiet-runtime.ts'
+import { explainFailure } from '../temporal/explain-failure.ts'
+import { StartedWorkflows } from '../temporal/started-workflows.ts'
+import type { TemporalServer } from '../temporal/temporal.ts'
+import { timeSkippingConnection } from '../temporal/time-skipping.ts'
+import { waitUntil } from '../wait.ts'
+import { WorkerProcess, type WorkerProcessSettings } from './worker-process.ts'
 
 export const CLUSTER = 'prod'
 

@@ -1,7 +1,7 @@
 import { WorkflowFailedError, type WorkflowHandle } from '@temporalio/client'
 import { ApplicationFailure } from '@temporalio/common'
-import type { RolloutResult } from '../../../src/api/results.js'
-import type { Remedy } from '../../../src/client/index.js'
+import type { RolloutResult } from '../../../src/api/results.ts'
+import type { Remedy } from '../../../src/client/index.ts'
 
 export type RolloutEnd =
   | { readonly kind: 'completed'; readonly result: RolloutResult }

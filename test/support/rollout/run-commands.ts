@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { RolloutReport } from '../../../src/core/report/report.js'
-import { freePort } from '../run/ports.js'
-import { workflowBundle } from '../temporal/bundle.js'
-import { withDefaultPortAt } from '../temporal/default-port.js'
-import { CommandBed } from './command.js'
-import { stopLocalServer, temporalCli } from './local-commands.js'
+import type { RolloutReport } from '../../../src/core/report/report.ts'
+import { freePort } from '../run/ports.ts'
+import { workflowBundle } from '../temporal/bundle.ts'
+import { withDefaultPortAt } from '../temporal/default-port.ts'
+import { CommandBed } from './command.ts'
+import { stopLocalServer, temporalCli } from './local-commands.ts'
 
 /** A computer without state, which has this spec as rollout.yaml. Its commands bring their own Temporal server. */
 export async function commandsFor(

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
-import { workflowBundle } from '../temporal/bundle.js'
-import { CommandBed, type CommandProcess } from './command.js'
-import { localServerPid, stopLocalServer, temporalCli } from './local-commands.js'
+import { workflowBundle } from '../temporal/bundle.ts'
+import { CommandBed, type CommandProcess } from './command.ts'
+import { localServerPid, stopLocalServer, temporalCli } from './local-commands.ts'
 
 /** A computer with an empty state folder, and this spec in rollout.yaml. `installed` is the command of a package. */
 export async function freshRunner(spec: object, env: Record<string, string>, installed?: string): Promise<CommandBed> {

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
-import { waitUntil } from '../wait.js'
-import { PODS } from './batch-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
+import { waitUntil } from '../wait.ts'
+import { PODS } from './batch-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
 
 /** Grants the role noderoll-start-first in the namespace `default`, until the test ends. */
 export function allowStartFirst(bed: RolloutBed): Promise<void> {

@@ -1,5 +1,5 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker'
-import type { NodeJob } from '../../../src/api/activities.js'
+import type { NodeJob } from '../../../src/api/activities.ts'
 
 export type StepHook = (activity: string, job: Partial<NodeJob>) => Promise<void>
 

@@ -1,10 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import type { PoolSettings } from '../../../src/core/model/pool.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { AuditRecord } from '../kubernetes/audit.js'
-import { waitUntil } from '../wait.js'
-import { untilReadiness } from './batch-nodes.js'
-import { CLUSTER, type RolloutBed } from './rollout-bed.js'
+import type { PoolSettings } from '../../../src/core/model/pool.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { AuditRecord } from '../kubernetes/audit.ts'
+import { waitUntil } from '../wait.ts'
+import { untilReadiness } from './batch-nodes.ts'
+import { CLUSTER, type RolloutBed } from './rollout-bed.ts'
 
 /** Two worker pools, selected by the label `pool`. */
 export const A = { select: { labels: { pool: 'a' } }, type: 'worker' } as const

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { waitUntil } from '../wait.js'
-import type { RolloutBed } from './rollout-bed.js'
+import { waitUntil } from '../wait.ts'
+import type { RolloutBed } from './rollout-bed.ts'
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1/namespaces/noderoll-test'
 

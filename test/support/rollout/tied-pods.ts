@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
-import type { KubeApi } from '../../../simulation/kube-api.js'
-import { PODS, podsOf } from './batch-pods.js'
-import { aVolume } from './local-volumes.js'
-import { place } from './placed-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
-import { NEVER_READY, serving } from './workloads.js'
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { PODS, podsOf } from './batch-pods.ts'
+import { aVolume } from './local-volumes.ts'
+import { place } from './placed-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
+import { NEVER_READY, serving } from './workloads.ts'
 
 export const REBOOT = {
   pools: { worker: {} },

@@ -1,8 +1,8 @@
 import module from 'node:module'
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker'
-import { createWorker } from '../../../src/worker/create-worker.js'
-import { TEST_ACCESS } from './access.js'
-import { killAt } from './kill-point.js'
+import { createWorker } from '../../../src/worker/create-worker.ts'
+import { TEST_ACCESS } from './access.ts'
+import { killAt } from './kill-point.ts'
 
 // The main program of a worker in its own process, which a test can kill, pause and restart.
 const {

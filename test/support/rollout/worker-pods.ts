@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { KubeObject } from '../../../simulation/kube-api.js'
-import { waitUntil } from '../wait.js'
-import { podsOf } from './batch-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
-import type { WorkerProcess } from './worker-process.js'
+import type { KubeObject } from '../../../simulation/kube-api.ts'
+import { waitUntil } from '../wait.ts'
+import { podsOf } from './batch-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
+import type { WorkerProcess } from './worker-process.ts'
 
 const CHECK_EVERY_MS = 50
 

@@ -1,10 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import type { PodPlace } from '../../../src/core/safety/self-hosting.js'
-import { freeze, thaw } from '../freeze.js'
-import { compileCache, compiled } from '../run/compiled.js'
-import { workflowBundle } from '../temporal/bundle.js'
-import type { KillPoint } from './kill-point.js'
+import type { PodPlace } from '../../../src/core/safety/self-hosting.ts'
+import { freeze, thaw } from '../freeze.ts'
+import { compileCache, compiled } from '../run/compiled.ts'
+import { workflowBundle } from '../temporal/bundle.ts'
+import type { KillPoint } from './kill-point.ts'
 
 export interface WorkerProcessSettings {
   readonly address: string

@@ -1,6 +1,6 @@
-import { networkVolume } from '../operators/operator.js'
-import { followPods, place } from './placed-pods.js'
-import type { RolloutBed } from './rollout-bed.js'
+import { networkVolume } from '../operators/operator.ts'
+import { followPods, place } from './placed-pods.ts'
+import type { RolloutBed } from './rollout-bed.ts'
 
 interface Writer {
   readonly node?: string

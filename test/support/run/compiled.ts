@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import type { CompiledAccess } from './compile.js'
-import { fromTestBed } from './test-bed.js'
+import type { CompiledAccess } from './compile.ts'
+import { fromTestBed } from './test-bed.ts'
 
 let folder: Promise<string> | undefined
 

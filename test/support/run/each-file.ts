@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { afterAll } from 'vitest'
-import { runFileChecks } from './file-checks.js'
-import { showLogsOnlyOfFailedTests } from './held-log.js'
+import { runFileChecks } from './file-checks.ts'
+import { showLogsOnlyOfFailedTests } from './held-log.ts'
 
 showLogsOnlyOfFailedTests()
 

@@ -1,13 +1,13 @@
 import { beforeAll } from 'vitest'
 import { ensureSkippingServer } from '../../../scripts/programs/temporal-server.mjs'
-import { freeze, thaw } from '../freeze.js'
-import { cleanCluster } from '../kubernetes/clean.js'
-import { ControlPlaneClient } from '../kubernetes/control-plane.js'
-import { type ControlPlanePart, embeddedControlPlane, onlyEmbedded } from '../kubernetes/embedded-control-plane.js'
-import type { TemporalAccess } from '../temporal/temporal.js'
-import { waitUntil } from '../wait.js'
-import { SLOTS, type SlotAccess } from './slots.js'
-import { fromTestBed } from './test-bed.js'
+import { freeze, thaw } from '../freeze.ts'
+import { cleanCluster } from '../kubernetes/clean.ts'
+import { ControlPlaneClient } from '../kubernetes/control-plane.ts'
+import { type ControlPlanePart, embeddedControlPlane, onlyEmbedded } from '../kubernetes/embedded-control-plane.ts'
+import type { TemporalAccess } from '../temporal/temporal.ts'
+import { waitUntil } from '../wait.ts'
+import { SLOTS, type SlotAccess } from './slots.ts'
+import { fromTestBed } from './test-bed.ts'
 
 export { cleanCluster }
 

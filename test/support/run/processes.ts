@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync } from 'node:fs'
 import { readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freeze, thaw } from '../freeze.js'
+import { freeze, thaw } from '../freeze.ts'
 
 export interface ProcessSpec {
   name: string

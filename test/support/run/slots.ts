@@ -1,4 +1,4 @@
-import type { ControlPlaneAccess } from '../kubernetes/control-plane.js'
+import type { ControlPlaneAccess } from '../kubernetes/control-plane.ts'
 
 declare module 'vitest' {
   export interface ProvidedContext {
@@ -10,7 +10,7 @@ declare module 'vitest' {
   }
 }
 
-export { SLOTS } from './ports.js'
+export { SLOTS } from './ports.ts'
 
 export interface SlotAccess {
   access: ControlPlaneAccess

@@ -1,7 +1,7 @@
-import { pretendBootLoader } from '../../../simulation/hosts/boot-loader.js'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import type { PackageManager } from './start-repository.js'
+import { pretendBootLoader } from '../../../simulation/hosts/boot-loader.ts'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import type { PackageManager } from './start-repository.ts'
 
 export function releaseOf(manager: PackageManager, kernel: number): string {
   return manager === 'apt' ? `6.1.0-${kernel}-amd64` : `6.1.${kernel}-1.noarch`

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import { waitUntil } from '../wait.js'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import { waitUntil } from '../wait.ts'
 
 /** Each run of a package's last script adds a line such as `openssl=2` to this file, when the script ends. */
 export const SCRIPT_LOG = '/srv/scripts'

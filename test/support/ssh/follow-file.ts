@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
 
 /** Calls `listener` with each new content of a file on these hosts, so that their simulated kubelets can follow it. */
 export function followFile(

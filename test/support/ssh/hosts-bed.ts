@@ -1,8 +1,8 @@
-import { ExampleRelease } from '../../../simulation/hosts/example-release.js'
-import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.js'
-import { type HostSystem, startHosts } from './start-hosts.js'
+import { ExampleRelease } from '../../../simulation/hosts/example-release.ts'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.ts'
+import { type HostSystem, startHosts } from './start-hosts.ts'
 
 export interface HostNames {
   readonly etcd?: readonly string[]

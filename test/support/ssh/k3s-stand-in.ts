@@ -4,7 +4,7 @@ import { cp, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
 
 const EXAMPLE = new URL('../../../examples/k3s/task/', import.meta.url)
 /** `BAD` does not start, and the download of `FORGED` differs from its checksum. */

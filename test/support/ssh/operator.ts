@@ -1,7 +1,7 @@
-import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { commandsFor } from '../rollout/run-commands.js'
-import { compiled } from '../run/compiled.js'
-import { usersSetup } from './users-setup.js'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { commandsFor } from '../rollout/run-commands.ts'
+import { compiled } from '../run/compiled.ts'
+import { usersSetup } from './users-setup.ts'
 
 export interface Pasted {
   readonly code: number | null

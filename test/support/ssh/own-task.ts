@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { RolloutEnd } from '../rollout/rollout-bed.js'
-import type { HostsBed } from './hosts-bed.js'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { RolloutEnd } from '../rollout/rollout-bed.ts'
+import type { HostsBed } from './hosts-bed.ts'
 
 type TaskOptions = Exclude<NonNullable<RolloutRequest['task']>, string>
 

@@ -1,9 +1,9 @@
 import { onTestFinished } from 'vitest'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import { packagesWitness } from '../judge/packages.js'
-import { SCRIPT_LOG } from './example-packages.js'
-import type { HostsBed } from './hosts-bed.js'
-import { type PackageManager, startRepository } from './start-repository.js'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import { packagesWitness } from '../judge/packages.ts'
+import { SCRIPT_LOG } from './example-packages.ts'
+import type { HostsBed } from './hosts-bed.ts'
+import { type PackageManager, startRepository } from './start-repository.ts'
 
 const LIMITS = { machineTimeout: '240s', batchTimeout: '400s', verify: { timeout: '120s', settle: 0 } }
 

@@ -1,12 +1,12 @@
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, onTestFinished } from 'vitest'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
-import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
-import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
-import { SCRIPT_LOG } from './example-packages.js'
-import { type HostSystem, startHosts } from './start-hosts.js'
-import { type PackageManager, startRepository } from './start-repository.js'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
+import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.ts'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
+import { SCRIPT_LOG } from './example-packages.ts'
+import { type HostSystem, startHosts } from './start-hosts.ts'
+import { type PackageManager, startRepository } from './start-repository.ts'
 
 const RECIPE = new URL('../../../recipes/patch', import.meta.url)
 

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { stringify } from 'yaml'
 import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
-import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
-import { waitUntil } from '../wait.js'
-import { folderWith } from './folder-with.js'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.ts'
+import { waitUntil } from '../wait.ts'
+import { folderWith } from './folder-with.ts'
 
 /** k3s has no process named etcd or kube-apiserver. Here, it also has a `--data-dir` of its own. */
 const LAYOUTS = {

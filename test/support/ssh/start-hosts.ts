@@ -1,6 +1,6 @@
 import { ensureDebian13 } from '../../../scripts/programs/debian-13.mjs'
 import { ensureHostPackages } from '../../../scripts/programs/host-packages.mjs'
-import { requireRoot, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import { requireRoot, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
 
 export type HostSystem = 'this system' | 'Debian 13'
 

@@ -1,9 +1,9 @@
 import { ensureProgram } from '../../../scripts/programs/apt.mjs'
 import { ensureDnfPackages } from '../../../scripts/programs/dnf-packages.mjs'
-import { DEB } from '../../../simulation/hosts/packages/deb.js'
-import { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
-import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'
-import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import { DEB } from '../../../simulation/hosts/packages/deb.ts'
+import { PackageRepository } from '../../../simulation/hosts/packages/package-repository.ts'
+import { rpmFormat } from '../../../simulation/hosts/packages/rpm.ts'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.ts'
 
 export type PackageManager = 'apt' | 'dnf'
 

@@ -1,5 +1,5 @@
 // Small packages with the names and dependencies of Ubuntu's kernels.
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.ts'
 
 const needing = (...names: string[]): Record<string, string> => Object.fromEntries(names.map((name) => [name, '0']))
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onPath } from '../../../scripts/cache.mjs'
-import { folderWith } from './folder-with.js'
+import { folderWith } from './folder-with.ts'
 
 /**
  * Returns the variables of a user whose ~/.ssh/config has this text. OpenSSH ignores $HOME, so a program on the PATH

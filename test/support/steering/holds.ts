@@ -1,9 +1,9 @@
 import type { Client, WorkflowHandle } from '@temporalio/client'
 import { tsToMs } from '@temporalio/common/time'
-import type { Hold, HoldKind } from '../../../src/core/model/hold.js'
-import type { Progress } from '../../../src/core/model/progress.js'
-import { runsFrom } from '../temporal/started-workflows.js'
-import { waitUntil } from '../wait.js'
+import type { Hold, HoldKind } from '../../../src/core/model/hold.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import { runsFrom } from '../temporal/started-workflows.ts'
+import { waitUntil } from '../wait.ts'
 
 /** Waits until the rollout rests in such a hold. */
 export function untilHold(handle: WorkflowHandle, kind: HoldKind, reason = /./): Promise<Hold> {

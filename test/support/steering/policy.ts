@@ -1,6 +1,6 @@
-import { NO_STEERING, type SteeringPolicy } from '../../../src/core/model/steering-policy.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
+import { NO_STEERING, type SteeringPolicy } from '../../../src/core/model/steering-policy.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
 
 /** Parses these fields of a spec. Throws the problems. */
 export function policyOf(fields: object): SteeringPolicy {

@@ -1,12 +1,12 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { tsToMs } from '@temporalio/common/time'
 import * as fc from 'fast-check'
-import type { Progress } from '../../../src/core/model/progress.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import type { Receiver } from '../endpoints/receiver.js'
-import { isCordoned } from '../rollout/batch-nodes.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { waitUntil } from '../wait.js'
+import type { Progress } from '../../../src/core/model/progress.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import type { Receiver } from '../endpoints/receiver.ts'
+import { isCordoned } from '../rollout/batch-nodes.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { waitUntil } from '../wait.ts'
 
 const RULES = fc.subarray(['soak', 'approval', 'gate', 'hooks'], { minLength: 3 })
 

@@ -1,4 +1,4 @@
-import type { RolloutBed } from '../rollout/rollout-bed.js'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
 
 /** What the status shows in the readings after a node has returned. It is first out of date. */
 const REBUILD = [true, false, false]

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { isCordoned, patchNode, untilReadiness } from '../rollout/batch-nodes.js'
-import { PODS } from '../rollout/batch-pods.js'
-import { describeRollout } from '../rollout/describe-rollout.js'
-import { marksOf, type RolloutBed } from '../rollout/rollout-bed.js'
-import { variants } from '../run/variants.js'
-import { startOldPool, type Way } from './strategy-bed.js'
+import { isCordoned, patchNode, untilReadiness } from '../rollout/batch-nodes.ts'
+import { PODS } from '../rollout/batch-pods.ts'
+import { describeRollout } from '../rollout/describe-rollout.ts'
+import { marksOf, type RolloutBed } from '../rollout/rollout-bed.ts'
+import { variants } from '../run/variants.ts'
+import { startOldPool, type Way } from './strategy-bed.ts'
 
 interface BadNode {
   readonly that: string

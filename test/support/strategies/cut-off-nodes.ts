@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { outcomeOf, sayEnd } from '../open-change/ends.js'
-import { isCordoned } from '../rollout/batch-nodes.js'
-import { describeRollout } from '../rollout/describe-rollout.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { allowTestPod } from '../rollout/test-pod-role.js'
-import { startOldPool, type Way } from './strategy-bed.js'
+import { outcomeOf, sayEnd } from '../open-change/ends.ts'
+import { isCordoned } from '../rollout/batch-nodes.ts'
+import { describeRollout } from '../rollout/describe-rollout.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { allowTestPod } from '../rollout/test-pod-role.ts'
+import { startOldPool, type Way } from './strategy-bed.ts'
 
 export const WITH_TEST_POD = { verify: { testPod: {}, settle: 0 } }
 

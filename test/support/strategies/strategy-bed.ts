@@ -1,9 +1,9 @@
-import type { StrategyName } from '../../../src/core/model/machine.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { useNewImage } from '../azure/new-image.js'
-import { ScaleSetBed } from '../azure/scale-set-bed.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
-import { HostsBed } from '../ssh/hosts-bed.js'
+import type { StrategyName } from '../../../src/core/model/machine.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { useNewImage } from '../azure/new-image.ts'
+import { ScaleSetBed } from '../azure/scale-set-bed.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
+import { HostsBed } from '../ssh/hosts-bed.ts'
 
 /** An out-of-date pool of workers, with the same handles for every strategy. */
 export interface OldPool {

@@ -1,5 +1,5 @@
-import { fromTestBed } from '../run/test-bed.js'
-import { type BundleAccess, makeBundle } from './make-bundle.js'
+import { fromTestBed } from '../run/test-bed.ts'
+import { type BundleAccess, makeBundle } from './make-bundle.ts'
 
 let bundle: Promise<BundleAccess> | undefined
 

@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { onTestFailed } from 'vitest'
-import { stepsOf } from '../rollout/batch-history.js'
-import { endOf } from '../rollout/rollout-end.js'
+import { stepsOf } from '../rollout/batch-history.ts'
+import { endOf } from '../rollout/rollout-end.ts'
 
 const SHOWN = 3
 

@@ -1,5 +1,5 @@
 import { type Client, isGrpcServiceError } from '@temporalio/client'
-import { waitUntil } from '../wait.js'
+import { waitUntil } from '../wait.ts'
 
 /** The state of an activity that is waiting for a worker. */
 const SCHEDULED = 1

@@ -4,10 +4,10 @@ import { Connection } from '@temporalio/client'
 import { msToTs } from '@temporalio/common'
 import { run } from '../../../scripts/cache.mjs'
 import { ensurePostgresql, ensureTemporalServer } from '../../../scripts/programs/temporal-server.mjs'
-import { freePort } from '../run/ports.js'
-import type { ManagedProcess, ProcessGroup } from '../run/processes.js'
-import { waitUntil } from '../wait.js'
-import { configureServer } from './server-config.js'
+import { freePort } from '../run/ports.ts'
+import type { ManagedProcess, ProcessGroup } from '../run/processes.ts'
+import { waitUntil } from '../wait.ts'
+import { configureServer } from './server-config.ts'
 
 export interface KeyPair {
   readonly certFile: string

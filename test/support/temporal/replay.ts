@@ -1,6 +1,6 @@
 import type { HistoryAndWorkflowId } from '@temporalio/client'
 import { type ReplayResult, Worker } from '@temporalio/worker'
-import { workflowBundle } from './bundle.js'
+import { workflowBundle } from './bundle.ts'
 
 // All test files of a process share one replay worker, because its start takes two seconds of CPU time. The worker
 // replays one history after another, until the process ends.

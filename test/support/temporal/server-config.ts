@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { freePort } from '../run/ports.js'
+import { freePort } from '../run/ports.ts'
 
 export interface ServerSettings {
   readonly port: number

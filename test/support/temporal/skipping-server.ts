@@ -2,10 +2,10 @@ import { Connection } from '@temporalio/client'
 import { msToTs } from '@temporalio/common'
 import { ensureTemporalCli } from '../../../scripts/programs/temporal-cli.mjs'
 import { ensureSkippingServer } from '../../../scripts/programs/temporal-server.mjs'
-import { freePort } from '../run/ports.js'
-import { waitUntil } from '../wait.js'
-import { configureServer } from './server-config.js'
-import { PRECISE_TIMERS, type TemporalServer, withFreePorts } from './temporal.js'
+import { freePort } from '../run/ports.ts'
+import { waitUntil } from '../wait.ts'
+import { configureServer } from './server-config.ts'
+import { PRECISE_TIMERS, type TemporalServer, withFreePorts } from './temporal.ts'
 
 const IN_MEMORY = {
   pluginName: 'sqlite',

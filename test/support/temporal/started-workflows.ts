@@ -1,10 +1,10 @@
 import { Client, type Connection, type WorkflowClientInterceptor } from '@temporalio/client'
 import type { History } from '@temporalio/common/proto-utils'
-import { GENERATION } from '../../../src/api/generation.js'
-import { generationIn } from '../../../src/client/generation-of-run.js'
-import { noticeLostWorker } from './lost-worker.js'
-import { recordHistory } from './record-history.js'
-import { replay } from './replay.js'
+import { GENERATION } from '../../../src/api/generation.ts'
+import { generationIn } from '../../../src/client/generation-of-run.ts'
+import { noticeLostWorker } from './lost-worker.ts'
+import { recordHistory } from './record-history.ts'
+import { replay } from './replay.ts'
 
 interface Started {
   readonly client: Client

@@ -1,9 +1,9 @@
 import { chmod } from 'node:fs/promises'
 import { onTestFinished } from 'vitest'
 import { run } from '../../../scripts/cache.mjs'
-import { CommandBed } from '../rollout/command.js'
-import { temporalCli } from '../rollout/local-commands.js'
-import type { RolloutBed } from '../rollout/rollout-bed.js'
+import { CommandBed } from '../rollout/command.ts'
+import { temporalCli } from '../rollout/local-commands.ts'
+import type { RolloutBed } from '../rollout/rollout-bed.ts'
 
 /** A shell in an empty folder. Its only tool is the Temporal CLI, which reaches the server of the bed. */
 export async function stockShell(bed: RolloutBed) {

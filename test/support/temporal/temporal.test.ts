@@ -2,12 +2,12 @@ import { fileURLToPath } from 'node:url'
 import { Client, Connection } from '@temporalio/client'
 import { NativeConnection, Worker } from '@temporalio/worker'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { realTemporal, useTimeSkipping } from '../run/parts.js'
-import type { pause } from './pause.workflow.js'
-import './quiet-runtime.js'
-import { startTemporal } from './temporal.js'
-import { TemporalProxy } from './temporal-proxy.js'
-import { timeSkippingConnection } from './time-skipping.js'
+import { realTemporal, useTimeSkipping } from '../run/parts.ts'
+import type { pause } from './pause.workflow.ts'
+import './quiet-runtime.ts'
+import { startTemporal } from './temporal.ts'
+import { TemporalProxy } from './temporal-proxy.ts'
+import { timeSkippingConnection } from './time-skipping.ts'
 
 useTimeSkipping()
 

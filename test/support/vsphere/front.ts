@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { LocalServer } from '../../../simulation/local-server.js'
-import { bytesOf, type ProxiedResponse, send } from '../http-messages.js'
-import { selfSigned } from '../kubernetes/certificates.js'
+import { LocalServer } from '../../../simulation/local-server.ts'
+import { bytesOf, type ProxiedResponse, send } from '../http-messages.ts'
+import { selfSigned } from '../kubernetes/certificates.ts'
 
 export interface SoapRequest {
   readonly method: string

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { StartingPods } from '../../../src/activities/drain/starting-pods.js'
-import { timingOf } from '../../../src/core/workloads/pod-health.js'
-import { DEFAULT_POLICY } from '../../../src/core/workloads/workload.js'
-import { aPod } from '../../support/builders.js'
+import { StartingPods } from '../../../src/activities/drain/starting-pods.ts'
+import { timingOf } from '../../../src/core/workloads/pod-health.ts'
+import { DEFAULT_POLICY } from '../../../src/core/workloads/workload.ts'
+import { aPod } from '../../support/builders.ts'
 
 function roomBeside(count: number, more: object, openNodes = 3): StartingPods {
   const pods = Array.from({ length: count }, () => aPod({ ready: false, ageSeconds: 5, ...more }))

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { describe, expect, it, vi } from 'vitest'
-import { LocalServer, sendJson } from '../../../simulation/local-server.js'
-import { agentSettings } from '../../../src/agent/agent-settings.js'
-import { noticesIn, scheduledEvents } from '../../../src/agent/scheduled-events.js'
-import type { Problem } from '../../../src/core/model/problem.js'
-import { readNoticeSettings } from '../../../src/worker/notice-settings.js'
+import { LocalServer, sendJson } from '../../../simulation/local-server.ts'
+import { agentSettings } from '../../../src/agent/agent-settings.ts'
+import { noticesIn, scheduledEvents } from '../../../src/agent/scheduled-events.ts'
+import type { Problem } from '../../../src/core/model/problem.ts'
+import { readNoticeSettings } from '../../../src/worker/notice-settings.ts'
 
 describe('the response of Scheduled Events', () => {
   const NotBefore = 'Mon, 19 Sep 2016 18:29:47 GMT'

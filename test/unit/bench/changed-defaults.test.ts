@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { changedDefaults } from '../../../bench/changed-defaults.js'
+import { changedDefaults } from '../../../bench/changed-defaults.ts'
 
 it.each([
   [{ verify: { settle: 0 } }, ['changed defaults of noderoll: {"verify":{"settle":0}}']],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { readOptions } from '../../../bench/month/options.js'
+import { readOptions } from '../../../bench/month/options.ts'
 
 describe('the options of the benchmark month', () => {
   it.each([

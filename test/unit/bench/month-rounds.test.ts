@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import { specOfInit } from '../../../bench/month/init-spec.js'
-import { type Outcome, type Round, roundPlayer, type Tool } from '../../../bench/month/round.js'
-import type { App } from '../../../bench/workload-mix.js'
+import { specOfInit } from '../../../bench/month/init-spec.ts'
+import { type Outcome, type Round, roundPlayer, type Tool } from '../../../bench/month/round.ts'
+import type { App } from '../../../bench/workload-mix.ts'
 
 const NODES = [1, 2, 3, 4].map((at) => ({ name: `w-${at}`, zone: `zone-${at % 2}`, restartSeconds: 100 }))
 const LOOP: Tool = { kind: 'careful loop', batchSize: 1 }

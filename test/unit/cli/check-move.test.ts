@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { moveLines } from '../../../src/cli/output/check-move.js'
+import { moveLines } from '../../../src/cli/output/check-move.ts'
 
 it('gives pods one line only if they are stranded for the same reason', () => {
   const findings = Object.entries({ a: 'needs a GPU', b: 'needs a GPU', c: 'needs zone 1' }).map(([name, summary]) => ({

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { checkText } from '../../../src/cli/output/check-text.js'
-import { type CheckFinding, type CheckKind, type CheckReport, CODES } from '../../../src/core/check/report.js'
+import { checkText } from '../../../src/cli/output/check-text.ts'
+import { type CheckFinding, type CheckKind, type CheckReport, CODES } from '../../../src/core/check/report.ts'
 
 const nodes = Array.from({ length: 30 }, (_, index) => `ip-10-0-100-${index}.eu-central-1.compute.internal`)
 const findings = (Object.keys(CODES) as CheckKind[]).flatMap((kind) =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { insteadOf, withCommandFirst } from '../../../src/cli/input/guesses.js'
-import { programWithoutActions } from '../../cli/program.js'
+import { insteadOf, withCommandFirst } from '../../../src/cli/input/guesses.ts'
+import { programWithoutActions } from '../../cli/program.ts'
 
 it.each([
   ['--context prod drain w-1', 'drain --context prod w-1'],

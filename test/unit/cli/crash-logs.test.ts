@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { Container } from '../../../simulation/kubelets/container.js'
-import { answerForLog } from '../../../simulation/kubelets/container-log.js'
-import { printCrashes } from '../../../src/local/crash-logs.js'
-import { tellCrashes } from '../../../src/ports/crashes.js'
+import { Container } from '../../../simulation/kubelets/container.ts'
+import { answerForLog } from '../../../simulation/kubelets/container-log.ts'
+import { printCrashes } from '../../../src/local/crash-logs.ts'
+import { tellCrashes } from '../../../src/ports/crashes.ts'
 
 const CRASH = {
   workload: 'StatefulSet shop/db',

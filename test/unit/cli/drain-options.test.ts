@@ -6,13 +6,13 @@ import {
   drainWords,
   withDrainOptions,
   withPlainSwitches,
-} from '../../../src/cli/input/drain-options.js'
-import { checkRollout } from '../../../src/client/check-request.js'
-import { podVerdict } from '../../../src/core/drain/filters.js'
-import type { Fields } from '../../../src/core/findings/further-fields.js'
-import type { PodRecord } from '../../../src/core/model/pods.js'
-import type { RolloutSpec } from '../../../src/core/model/spec.js'
-import { aPod } from '../../support/builders.js'
+} from '../../../src/cli/input/drain-options.ts'
+import { checkRollout } from '../../../src/client/check-request.ts'
+import { podVerdict } from '../../../src/core/drain/filters.ts'
+import type { Fields } from '../../../src/core/findings/further-fields.ts'
+import type { PodRecord } from '../../../src/core/model/pods.ts'
+import type { RolloutSpec } from '../../../src/core/model/spec.ts'
+import { aPod } from '../../support/builders.ts'
 
 function parsed(words: readonly string[]): [nodes: string[], options: DrainOptions] {
   const command = addDrainOptions(new Command().argument('[nodes...]').exitOverride())

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { readRollout } from '../../../src/cli/input/spec-file.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { noderollCommand } from '../../../src/core/findings/reader.js'
+import { readRollout } from '../../../src/cli/input/spec-file.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { noderollCommand } from '../../../src/core/findings/reader.ts'
 
 it('the way back of a move from a spec reaches its cluster, and does not take its job', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'noderoll-move-'))

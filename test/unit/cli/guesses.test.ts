@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { createProgram } from '../../../src/cli/program.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { programWithoutActions } from '../../cli/program.js'
+import { createProgram } from '../../../src/cli/program.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { programWithoutActions } from '../../cli/program.ts'
 
 async function errorOf(line: string): Promise<string> {
   const program = createProgram()

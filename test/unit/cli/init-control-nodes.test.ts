@@ -1,12 +1,12 @@
 import { hostname } from 'node:os'
 import { expect, it } from 'vitest'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { openQuestions, otherEndpoints } from '../../../src/local/init/control-nodes.js'
-import { guessEtcdSection } from '../../../src/local/init/etcd-section.js'
-import { withReachableAddresses } from '../../../src/local/init/reachable-addresses.js'
-import { aNode } from '../../support/builders.js'
-import { deadline } from '../../support/deadline.js'
-import { apiServerPod, clusterWith } from '../../support/kubernetes/static-pods.js'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { openQuestions, otherEndpoints } from '../../../src/local/init/control-nodes.ts'
+import { guessEtcdSection } from '../../../src/local/init/etcd-section.ts'
+import { withReachableAddresses } from '../../../src/local/init/reachable-addresses.ts'
+import { aNode } from '../../support/builders.ts'
+import { deadline } from '../../support/deadline.ts'
+import { apiServerPod, clusterWith } from '../../support/kubernetes/static-pods.ts'
 
 const NUMBERS = [1, 2, 3]
 const K3S = { kubeletVersion: 'v1.34.3+k3s1', etcdRole: true }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { initText } from '../../../src/cli/output/init-text.js'
+import { initText } from '../../../src/cli/output/init-text.ts'
 
 it.each([
   ['azure-vm', 'rollout.yaml', ['noderoll plan', 'noderoll run']],

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { kubectlOptions } from '../../../src/cli/input/kubectl-options.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
+import { kubectlOptions } from '../../../src/cli/input/kubectl-options.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
 
 it.each([
   [{ context: 'test' }, 'kubectl logs db-0'],

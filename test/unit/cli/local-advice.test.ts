@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { personalOptions } from '../../../src/cli/input/repeated-options.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { noderollCommand } from '../../../src/core/findings/reader.js'
+import { personalOptions } from '../../../src/cli/input/repeated-options.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { noderollCommand } from '../../../src/core/findings/reader.ts'
 
 const spec = new KnownSpec()
 spec.useOptions(personalOptions({ local: true, namespace: 'ops', yes: true }))

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { foldLines } from '../../../src/cli/output/layout.js'
-import { spellCommands } from '../../../src/cli/output/own-name.js'
-import { asForeign } from '../../../src/core/text/commands-in-text.js'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { foldLines } from '../../../src/cli/output/layout.ts'
+import { spellCommands } from '../../../src/cli/output/own-name.ts'
+import { asForeign } from '../../../src/core/text/commands-in-text.ts'
 
 beforeAll(() => spellCommands((command) => `kubectl noderoll ${command}`))
 afterAll(() => spellCommands((command) => `noderoll ${command}`))

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { kubernetesOf } from '../../../src/cli/input/kubeconfig-target.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
+import { kubernetesOf } from '../../../src/cli/input/kubeconfig-target.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
 
 afterEach(() => vi.unstubAllEnvs())
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { pollPauseMs, standsStill } from '../../../src/cli/session/poll-pause.js'
-import type { Progress } from '../../../src/core/model/progress.js'
+import { pollPauseMs, standsStill } from '../../../src/cli/session/poll-pause.ts'
+import type { Progress } from '../../../src/core/model/progress.ts'
 
 const HOUR_MS = 3_600_000
 const NOW = Date.parse('2026-01-01T00:00:00Z')

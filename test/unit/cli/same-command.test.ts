@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { afterAll, expect, it } from 'vitest'
-import { addJobOptions, readJob } from '../../../src/cli/input/job-options.js'
-import { changeLines, waysOn } from '../../../src/cli/output/change-text.js'
-import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { checkRollout } from '../../../src/client/check-request.js'
-import { commandOf } from '../../../src/core/remedies/again.js'
-import { FAILED_CHANGE } from '../../cli/open-changes.js'
+import { addJobOptions, readJob } from '../../../src/cli/input/job-options.ts'
+import { changeLines, waysOn } from '../../../src/cli/output/change-text.ts'
+import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
+import { checkRollout } from '../../../src/client/check-request.ts'
+import { commandOf } from '../../../src/core/remedies/again.ts'
+import { FAILED_CHANGE } from '../../cli/open-changes.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'noderoll-spec-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { followToEnd } from '../../../src/cli/session/follow-rollout.js'
-import { NoderollError } from '../../../src/client/noderoll-error.js'
+import { followToEnd } from '../../../src/cli/session/follow-rollout.ts'
+import { NoderollError } from '../../../src/client/noderoll-error.ts'
 
 afterEach(() => vi.useRealTimers())
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { liveText } from '../../../src/cli/output/live-text.js'
-import type { NodeProgress, Progress } from '../../../src/core/model/progress.js'
+import { liveText } from '../../../src/cli/output/live-text.ts'
+import type { NodeProgress, Progress } from '../../../src/core/model/progress.ts'
 
 const NOW = '2027-01-01T19:20:35.000Z'
 const CAUSE = 'pod shop/web-1 is protected by budget shop/web (needs 2 healthy, has 2)'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { continueCommand } from '../../../src/cli/output/continue-command.js'
-import type { Task } from '../../../src/core/model/task.js'
-import { withSpecFile } from '../../../src/core/monitoring/spec-file.js'
+import { continueCommand } from '../../../src/cli/output/continue-command.ts'
+import type { Task } from '../../../src/core/model/task.ts'
+import { withSpecFile } from '../../../src/core/monitoring/spec-file.ts'
 
 const UPGRADE: Task = { name: 'kubeadm', path: null, reboot: 'never', timeoutSeconds: 60, kubernetesVersion: '1.34.3' }
 

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { readSudoPassword } from '../../../src/cli/input/sudo-password.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { readSudoPassword } from '../../../src/cli/input/sudo-password.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const PASSWORD = '#pä$s "hunter2" \\n'
 

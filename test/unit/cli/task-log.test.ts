@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inertEnd } from '../../../src/local/task-logs.js'
+import { inertEnd } from '../../../src/local/task-logs.ts'
 
 it.each([
   ['colours', '\u001b[1;31mE:\u001b[0m no space', 'E: no space'],

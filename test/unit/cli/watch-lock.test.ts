@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { type Lock, nextSign } from '../../../src/core/cluster/lock.js'
-import { watchLock } from '../../../src/local/watch-lock.js'
+import { type Lock, nextSign } from '../../../src/core/cluster/lock.ts'
+import { watchLock } from '../../../src/local/watch-lock.ts'
 
 const OWNER = { user: 'ci', computer: 'runner-1', change: 'patch 6 nodes' }
 const signedAt = (at: string): Lock => ({ holder: 'first', signOfLife: nextSign(OWNER, at) })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { staticDetails } from '../../../src/client/static-texts.js'
-import { specOf } from '../core/change/attempts.js'
+import { staticDetails } from '../../../src/client/static-texts.ts'
+import { specOf } from '../core/change/attempts.ts'
 
 it('shows minAvailable as a limit of noderoll, because others can cordon more nodes', () => {
   const details = staticDetails(specOf({ pools: { worker: { minAvailable: 8 } } }), null)

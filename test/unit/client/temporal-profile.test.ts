@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { loadClientConnectConfig } from '@temporalio/envconfig'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { connectionOptionsOf, readProfile } from '../../../src/client/temporal-profile.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { connectionOptionsOf, readProfile } from '../../../src/client/temporal-profile.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const TOML = `
 [profile.default]

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { admit } from '../../../src/core/admission/admit.js'
-import type { AdmissionFacts } from '../../../src/core/admission/rule.js'
+import { admit } from '../../../src/core/admission/admit.ts'
+import type { AdmissionFacts } from '../../../src/core/admission/rule.ts'
 
 it.each<[string, Partial<AdmissionFacts>, string, string]>([
   ['no command', {}, 'yes', 'yes'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { pauseBeforeCheck } from '../../../src/core/time/pauses.js'
+import { pauseBeforeCheck } from '../../../src/core/time/pauses.ts'
 
 /** Simulates a wait of this length. Returns the number of checks, and the delay until noderoll notices the end. */
 function wait(lengthMs: number, usualMs: number | null): { readonly checks: number; readonly lateMs: number } {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { inDrainOptions } from '../../../src/core/text/drain-options.js'
+import { inDrainOptions } from '../../../src/core/text/drain-options.ts'
 
 it.each([
   ['raise drain.timeout.', 'raise --timeout.'],

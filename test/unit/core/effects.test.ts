@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { planQuestion } from '../../../src/cli/output/plan-summary.js'
-import { planText } from '../../../src/cli/output/plan-text.js'
-import { type EffectCode, impact } from '../../../src/core/findings/effects.js'
-import { listsOf } from '../../../src/core/findings/lists.js'
-import { aWorker } from '../../support/builders.js'
-import { asking, planFor } from '../cli/plans.js'
+import { planQuestion } from '../../../src/cli/output/plan-summary.ts'
+import { planText } from '../../../src/cli/output/plan-text.ts'
+import { type EffectCode, impact } from '../../../src/core/findings/effects.ts'
+import { listsOf } from '../../../src/core/findings/lists.ts'
+import { aWorker } from '../../support/builders.ts'
+import { asking, planFor } from '../cli/plans.ts'
 
 const RESIZE = planFor({ members: [aWorker('w-1')], pools: [asking('worker', { offerings: ['large'] })] })
 

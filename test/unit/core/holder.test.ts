@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isSameRollout, parseHolder, sayHolder } from '../../../src/core/model/holder.js'
+import { isSameRollout, parseHolder, sayHolder } from '../../../src/core/model/holder.ts'
 
 describe('the holder of the cluster lock', () => {
   it('CKS-23 is written as one readable line that noderoll can parse', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/model/pods.js'
-import { kuredWarnings } from '../../../src/core/safety/kured.js'
-import { aPod } from '../../support/builders.js'
+import type { PodRecord } from '../../../src/core/model/pods.ts'
+import { kuredWarnings } from '../../../src/core/safety/kured.ts'
+import { aPod } from '../../support/builders.ts'
 
 const podOf = (name: string, more: Partial<PodRecord> = {}, kind = 'DaemonSet'): PodRecord =>
   aPod({ namespace: 'ops', controller: { apiVersion: 'apps/v1', kind, name }, ...more })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { oppositesOf, parseSelector } from '../../../src/core/model/label-selector.js'
-import { selectsLabels } from '../../../src/core/model/pods.js'
+import { oppositesOf, parseSelector } from '../../../src/core/model/label-selector.ts'
+import { selectsLabels } from '../../../src/core/model/pods.ts'
 
 const LABELS = {
   old: { pool: 'old', 'topology.kubernetes.io/zone': 'a' },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { leavingNodes } from '../../../src/core/cluster/leaving-nodes.js'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { aMachine, aNode, someMarks } from '../../support/builders.js'
+import { leavingNodes } from '../../../src/core/cluster/leaving-nodes.ts'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { aMachine, aNode, someMarks } from '../../support/builders.ts'
 
 const DELETED = { marks: someMarks({ acting: { act: 'delete', at: '', rollout: '', token: '' } }) }
 

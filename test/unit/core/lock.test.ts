@@ -10,7 +10,7 @@ import {
   sayTakeover,
   takeoverFrom,
   withTakeover,
-} from '../../../src/core/cluster/lock.js'
+} from '../../../src/core/cluster/lock.ts'
 
 const AT = '2026-03-01T12:00:00.000Z'
 const LATER = '2026-03-01T12:00:05.000Z'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { skippedIn } from '../../../src/core/model/progress.js'
-import { sayNames, sayReasons } from '../../../src/core/text/lists.js'
+import { skippedIn } from '../../../src/core/model/progress.ts'
+import { sayNames, sayReasons } from '../../../src/core/text/lists.ts'
 
 /** Returns `count` reasons: `w-1 is not ready`, `w-2 is not ready`, … */
 function reasons(count: number): string[] {

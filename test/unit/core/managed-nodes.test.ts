@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { Machine } from '../../../src/core/model/machine.js'
-import { managedNodeWarnings } from '../../../src/core/safety/managed-nodes.js'
-import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
-import { aWorker, onHost } from '../../support/builders.js'
+import type { Machine } from '../../../src/core/model/machine.ts'
+import { managedNodeWarnings } from '../../../src/core/safety/managed-nodes.ts'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.ts'
+import { aWorker, onHost } from '../../support/builders.ts'
 
 const CLUSTER_API = { annotations: { 'cluster.x-k8s.io/machine': 'prod-md-0-x7k2p' } }
 const AKS = { 'kubernetes.azure.com/cluster': 'MC_shop_prod_eastus' }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { inMarkdown } from '../../../src/core/text/printable.js'
+import { inMarkdown } from '../../../src/core/text/printable.ts'
 
 describe('text from outside noderoll in Markdown output', () => {
   it.each([

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
-import { unclaimedNotes, unclaimedWarnings } from '../../../src/core/cluster/unclaimed-machines.js'
-import { sayFinding } from '../../../src/core/findings/finding.js'
-import type { Machine } from '../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { aMachine, aNode, inGroup } from '../../support/builders.js'
+import { matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.ts'
+import { unclaimedNotes, unclaimedWarnings } from '../../../src/core/cluster/unclaimed-machines.ts'
+import { sayFinding } from '../../../src/core/findings/finding.ts'
+import type { Machine } from '../../../src/core/model/machine.ts'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { aMachine, aNode, inGroup } from '../../support/builders.ts'
 
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }
 const NAMED: PoolSelection = { name: 'etcd', type: 'etcd', select: { kind: 'machines', names: ['vm'] } }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
-import { nameOf } from '../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { aMachine, aNode } from '../../support/builders.js'
+import { membership, type PoolSelection } from '../../../src/core/cluster/membership.ts'
+import { nameOf } from '../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { aMachine, aNode } from '../../support/builders.ts'
 
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }
 const ETCD: PoolSelection = { name: 'etcd', type: 'etcd', select: { kind: 'machines', names: ['e-1'] } }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { type Membership, matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
-import type { Machine } from '../../../src/core/model/machine.js'
-import { nameOf } from '../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { aMachine, aNode, inGroup, onHost } from '../../support/builders.js'
+import { type Membership, matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.ts'
+import type { Machine } from '../../../src/core/model/machine.ts'
+import { nameOf } from '../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { aMachine, aNode, inGroup, onHost } from '../../support/builders.ts'
 
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }

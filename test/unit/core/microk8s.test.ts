@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { How } from '../../../src/core/model/batch.js'
-import { microK8sWarnings } from '../../../src/core/safety/microk8s.js'
-import { aWorker } from '../../support/builders.js'
+import type { How } from '../../../src/core/model/batch.ts'
+import { microK8sWarnings } from '../../../src/core/safety/microk8s.ts'
+import { aWorker } from '../../support/builders.ts'
 
 const work = (name: string, role: string, how: How = 'roll') => ({
   how,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { allVoters } from '../../../src/core/cluster/quorum.js'
-import type { EtcdMember, EtcdView } from '../../../src/core/model/etcd.js'
-import { whyUnhealthy } from '../../../src/core/safety/health.js'
-import { whyNotBack } from '../../../src/core/safety/verify.js'
-import { aControl, aMachine, aNode, aVoter, etcdOf, LARGE, several } from '../../support/builders.js'
+import { allVoters } from '../../../src/core/cluster/quorum.ts'
+import type { EtcdMember, EtcdView } from '../../../src/core/model/etcd.ts'
+import { whyUnhealthy } from '../../../src/core/safety/health.ts'
+import { whyNotBack } from '../../../src/core/safety/verify.ts'
+import { aControl, aMachine, aNode, aVoter, etcdOf, LARGE, several } from '../../support/builders.ts'
 
 /** An old etcd member. Its machine was deleted and created again, but the member was never removed from etcd. */
 const GONE: Partial<EtcdMember> = { id: 'gone', health: 'unknown' }

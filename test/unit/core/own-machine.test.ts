@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { ownMachineInBatch } from '../../../src/activities/preflight/own-machine.js'
-import type { Step } from '../../../src/activities/run/define-step.js'
-import { ownMachineFinding } from '../../../src/core/safety/own-machine.js'
-import { aBatchNode, aWorker, onHost } from '../../support/builders.js'
-import { specOf } from './change/attempts.js'
+import { ownMachineInBatch } from '../../../src/activities/preflight/own-machine.ts'
+import type { Step } from '../../../src/activities/run/define-step.ts'
+import { ownMachineFinding } from '../../../src/core/safety/own-machine.ts'
+import { aBatchNode, aWorker, onHost } from '../../support/builders.ts'
+import { specOf } from './change/attempts.ts'
 
 it.each([
   ['a VM', 'refusal', {}],

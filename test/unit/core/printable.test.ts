@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { printable, printableIn, printableJson, printableLine } from '../../../src/core/text/printable.js'
+import { printable, printableIn, printableJson, printableLine } from '../../../src/core/text/printable.ts'
 
 describe('text from outside noderoll in terminal output', () => {
   it.each([

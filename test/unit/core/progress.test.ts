@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { sayBatch } from '../../../src/core/model/batch.js'
-import { expectedEnd, type NodeProgress, type Progress } from '../../../src/core/model/progress.js'
-import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.js'
-import { bounded, MOST_NAMES, sayNames } from '../../../src/core/text/lists.js'
-import { aBatch, anEtcd, aWorker } from '../../support/builders.js'
+import { sayBatch } from '../../../src/core/model/batch.ts'
+import { expectedEnd, type NodeProgress, type Progress } from '../../../src/core/model/progress.ts'
+import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.ts'
+import { bounded, MOST_NAMES, sayNames } from '../../../src/core/text/lists.ts'
+import { aBatch, anEtcd, aWorker } from '../../support/builders.ts'
 
 const QUIET: Progress = {
   cluster: 'prod',

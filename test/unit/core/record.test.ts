@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type ClusterRecord, isLeftBehind } from '../../../src/core/model/record.js'
-import { endRecord } from '../../../src/core/safety/release.js'
-import { aRecord } from '../../support/builders.js'
+import { type ClusterRecord, isLeftBehind } from '../../../src/core/model/record.ts'
+import { endRecord } from '../../../src/core/safety/release.ts'
+import { aRecord } from '../../support/builders.ts'
 
 describe('a cluster state Updating that an ended rollout left behind', () => {
   it.each<[string, Partial<ClusterRecord>, string | null, boolean]>([

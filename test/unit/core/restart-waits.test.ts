@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { EtcdMember, EtcdView, Health } from '../../../src/core/model/etcd.js'
-import { hasSilentServer, sayRebooting, sayStarting } from '../../../src/core/monitoring/restart-waits.js'
-import { PortError, type PortErrorKind } from '../../../src/ports/errors.js'
-import { machineOf } from '../../../src/providers/ssh/host-machine.js'
+import type { EtcdMember, EtcdView, Health } from '../../../src/core/model/etcd.ts'
+import { hasSilentServer, sayRebooting, sayStarting } from '../../../src/core/monitoring/restart-waits.ts'
+import { PortError, type PortErrorKind } from '../../../src/ports/errors.ts'
+import { machineOf } from '../../../src/providers/ssh/host-machine.ts'
 
 function unreadHost(kind: PortErrorKind, why: string): ReturnType<typeof machineOf> {
   const found = {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
-import { sayFinding } from '../../../src/core/findings/finding.js'
-import { saidOnce } from '../../../src/core/findings/said-once.js'
-import { aMachine, aNode } from '../../support/builders.js'
+import { membership, type PoolSelection } from '../../../src/core/cluster/membership.ts'
+import { sayFinding } from '../../../src/core/findings/finding.ts'
+import { saidOnce } from '../../../src/core/findings/said-once.ts'
+import { aMachine, aNode } from '../../support/builders.ts'
 
 const names = Array.from({ length: 7 }, (_, index) => `w-${index + 1}`)
 const nodes = names.map((name) => aNode(name, { labels: { pool: 'gpu' } }))

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { type Fields, jobFieldsOf, withFields } from '../../../src/core/findings/further-fields.js'
-import { temporalCommand } from '../../../src/core/findings/reader.js'
+import { type Fields, jobFieldsOf, withFields } from '../../../src/core/findings/further-fields.ts'
+import { temporalCommand } from '../../../src/core/findings/reader.ts'
 
 const USER = { cluster: 'prod', namespace: 'default', taskQueue: 'noderoll', workflowId: 'weekly' }
 const SPEC = { cluster: 'prod', rollout: true }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { hasSmallNodeAmong, smallNodeWarnings } from '../../../src/core/account/small-nodes.js'
-import type { Member } from '../../../src/core/model/member.js'
-import { sizeInName } from '../../../src/core/program/size-name.js'
-import { aMember } from '../../support/builders.js'
+import { hasSmallNodeAmong, smallNodeWarnings } from '../../../src/core/account/small-nodes.ts'
+import type { Member } from '../../../src/core/model/member.ts'
+import { sizeInName } from '../../../src/core/program/size-name.ts'
+import { aMember } from '../../support/builders.ts'
 
 it.each([
   ['the usual reserved memory', 4, 7900, '4cpu-8gib', false],

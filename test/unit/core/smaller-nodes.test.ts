@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { smallerNodes } from '../../../src/core/capacity/smaller-nodes.js'
-import { sizeInName } from '../../../src/core/program/size-name.js'
-import { aNode } from '../../support/builders.js'
+import { smallerNodes } from '../../../src/core/capacity/smaller-nodes.ts'
+import { sizeInName } from '../../../src/core/program/size-name.ts'
+import { aNode } from '../../support/builders.ts'
 
 const size = (offering = '') => ({ offering, cpu: null, memoryMiB: null, ...sizeInName(offering) })
 

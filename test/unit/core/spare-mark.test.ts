@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { markSpareChange, SPARE_MARK, unmarkSpareChange } from '../../../src/core/groups/spare-mark.js'
+import { markSpareChange, SPARE_MARK, unmarkSpareChange } from '../../../src/core/groups/spare-mark.ts'
 
 describe('the protection of a spare', () => {
   const KEEP = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'

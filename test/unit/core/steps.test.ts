@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { todaysName } from '../../../src/client/report/older-history.js'
-import { ACTIVITIES } from '../../../src/core/monitoring/steps.js'
-import { reportedStep } from '../../../src/core/report/node-stories.js'
+import { todaysName } from '../../../src/client/report/older-history.ts'
+import { ACTIVITIES } from '../../../src/core/monitoring/steps.ts'
+import { reportedStep } from '../../../src/core/report/node-stories.ts'
 
 const rows = Object.values(ACTIVITIES)
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { holdCommands } from '../../../src/core/findings/reader.js'
-import { remedyLines } from '../../../src/core/findings/remedy.js'
-import { nextSteps } from '../../../src/core/remedies/again.js'
-import { causesOf, sayCause } from '../../../src/core/remedies/causes.js'
-import { withWorkflows } from '../../../src/core/remedies/stored-sentences.js'
+import { holdCommands } from '../../../src/core/findings/reader.ts'
+import { remedyLines } from '../../../src/core/findings/remedy.ts'
+import { nextSteps } from '../../../src/core/remedies/again.ts'
+import { causesOf, sayCause } from '../../../src/core/remedies/causes.ts'
+import { withWorkflows } from '../../../src/core/remedies/stored-sentences.ts'
 
 const temporal = { cluster: 'prod', namespace: 'ops', taskQueue: 'noderoll', workflowId: 'my id' }
 const failure = (node: string, why: string, outcome = 'cordoned') => ({ node, reason: `${node} ${why}`, outcome })

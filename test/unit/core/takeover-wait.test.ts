@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { checkRollout } from '../../../src/client/check-request.js'
-import { refusal, warning } from '../../../src/core/findings/finding.js'
-import { takeoverWaits } from '../../../src/core/tasks/takeover-wait.js'
+import { checkRollout } from '../../../src/client/check-request.ts'
+import { refusal, warning } from '../../../src/core/findings/finding.ts'
+import { takeoverWaits } from '../../../src/core/tasks/takeover-wait.ts'
 
 const spec = checkRollout({
   cluster: 'prod',

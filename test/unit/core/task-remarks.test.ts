@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { listsOf } from '../../../src/core/findings/lists.js'
-import type { HostAnswer } from '../../../src/core/model/task.js'
-import { taskRemarks } from '../../../src/core/tasks/remarks.js'
+import { listsOf } from '../../../src/core/findings/lists.ts'
+import type { HostAnswer } from '../../../src/core/model/task.ts'
+import { taskRemarks } from '../../../src/core/tasks/remarks.ts'
 
 it.each(['current', 'outdated'] as const)(
   'names a host without updates before 200 other remarks, if it is %s',

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { attemptAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { AttemptMark } from '../../../src/core/model/marks.js'
-import { type ClusterRecord, isAnothers } from '../../../src/core/model/record.js'
-import { parseMarks } from '../../../src/providers/kubernetes/nodes/mark-data.js'
-import { anAttempt, aRecord } from '../../support/builders.js'
+import { attemptAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.ts'
+import type { AttemptMark } from '../../../src/core/model/marks.ts'
+import { type ClusterRecord, isAnothers } from '../../../src/core/model/record.ts'
+import { parseMarks } from '../../../src/providers/kubernetes/nodes/mark-data.ts'
+import { anAttempt, aRecord } from '../../support/builders.ts'
 
 describe('a rollout that has ended', () => {
   it.each<[string, Partial<ClusterRecord>, boolean]>([

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { CONTROL_PLANES, MACHINES } from '../../../src/providers/table.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { read } from '../../../src/spec/read.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
-import { rolloutSchema } from '../../../src/spec/schema.js'
+import { CONTROL_PLANES, MACHINES } from '../../../src/providers/table.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { read } from '../../../src/spec/read.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
+import { rolloutSchema } from '../../../src/spec/schema.ts'
 
 const ROOT = new URL('../../../', import.meta.url)
 const filesIn = (folder: string) =>

@@ -1,9 +1,9 @@
 // test/demo/home-plan.test.ts checks that noderoll prints these texts.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { REMEDIES } from '../../../demo/home/remedies.js'
-import { expectPrinted } from '../../support/recipes/example.js'
-import { readPage } from '../../support/recipes/page.js'
+import { REMEDIES } from '../../../demo/home/remedies.ts'
+import { expectPrinted } from '../../support/recipes/example.ts'
+import { readPage } from '../../support/recipes/page.ts'
 
 const planIn = (name: string) => readFileSync(new URL(`../../demo/${name}.txt`, import.meta.url), 'utf8')
 const textsOf = (language: string, page: string, heading?: string) =>

@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { tablesOf } from '../../../scripts/reference/tables.js'
-import { MACHINES } from '../../../src/providers/table.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { writtenJsonSchema } from '../../../src/spec/schema.js'
+import { tablesOf } from '../../../scripts/reference/tables.ts'
+import { MACHINES } from '../../../src/providers/table.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { writtenJsonSchema } from '../../../src/spec/schema.ts'
 
 const page = await readFile(new URL('../../../docs/reference/spec.md', import.meta.url), 'utf8')
 

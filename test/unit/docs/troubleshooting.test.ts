@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { FAILURE_TYPES } from '../../../src/api/failures.js'
+import { FAILURE_TYPES } from '../../../src/api/failures.ts'
 
 const ROOT = new URL('../../../', import.meta.url)
 const textOf = (path: string) => readFileSync(new URL(path, ROOT), 'utf8')

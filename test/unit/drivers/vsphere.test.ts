@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { assess, DETAILS, rightsOnVm, type Surroundings } from '../../../src/drivers/vsphere/refusals.js'
-import { BASICS, describeVm, type Vm } from '../../../src/drivers/vsphere/vm.js'
-import { parseAll } from '../../../src/drivers/xml.js'
-import type { ProgramChange } from '../../../src/ports/program.js'
-import { disk, hardware, NONPERSISTENT, type Properties, RUNNING_VM, XSI } from '../../support/vsphere/vm-properties.js'
+import { assess, DETAILS, rightsOnVm, type Surroundings } from '../../../src/drivers/vsphere/refusals.ts'
+import { BASICS, describeVm, type Vm } from '../../../src/drivers/vsphere/vm.ts'
+import { parseAll } from '../../../src/drivers/xml.ts'
+import type { ProgramChange } from '../../../src/ports/program.ts'
+import { disk, hardware, NONPERSISTENT, type Properties, RUNNING_VM, XSI } from '../../support/vsphere/vm-properties.ts'
 
 const HOST = { name: 'esx1', threads: 16, cpuMhz: 2000, memoryMiB: 65536, entersMaintenance: false }
 const ROOMY: Surroundings = { host: HOST, freeGiB: 16, missingRights: [] }

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { connectionSettings } from '../../../src/client/connection-settings.js'
-import type { Problem } from '../../../src/core/model/problem.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
-import { readAccessFile } from '../../../src/worker/access-file.js'
-import { accepted, problemsOf } from '../spec/requests.js'
+import { connectionSettings } from '../../../src/client/connection-settings.ts'
+import type { Problem } from '../../../src/core/model/problem.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
+import { readAccessFile } from '../../../src/worker/access-file.ts'
+import { accepted, problemsOf } from '../spec/requests.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'noderoll-files-'))
 afterAll(() => rmSync(folder, { recursive: true }))

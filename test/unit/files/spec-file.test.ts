@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream'
 import { expect, it } from 'vitest'
-import { orderWarnings } from '../../../src/cli/input/spec-document.js'
-import { bytesOfFile, bytesOfStream } from '../../../src/files/bytes.js'
-import { request, specOf, wrongIn } from '../spec/requests.js'
-import { documentOf, refusalOf } from './specs.js'
+import { orderWarnings } from '../../../src/cli/input/spec-document.ts'
+import { bytesOfFile, bytesOfStream } from '../../../src/files/bytes.ts'
+import { request, specOf, wrongIn } from '../spec/requests.ts'
+import { documentOf, refusalOf } from './specs.ts'
 
 const HEAD =
   'cluster: c\nkubernetes: { context: c, inCluster: false }\nmachines: { provider: cloudstack, cluster: 007 }\nrollout: yes\n'

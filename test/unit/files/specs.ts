@@ -1,7 +1,7 @@
-import { parseStrictRollout, strictJsonSchema } from '../../../src/client/strict-spec.js'
-import { FileError } from '../../../src/files/file-error.js'
-import { type Document, readDocument, withLines } from '../../../src/files/read-document.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
+import { parseStrictRollout, strictJsonSchema } from '../../../src/client/strict-spec.ts'
+import { FileError } from '../../../src/files/file-error.ts'
+import { type Document, readDocument, withLines } from '../../../src/files/read-document.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
 
 const SCHEMA = strictJsonSchema()
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { defaultPayloadConverter } from '@temporalio/common'
 import { expect, it, onTestFinished } from 'vitest'
-import { Signatures } from '../../../src/local/signatures.js'
+import { Signatures } from '../../../src/local/signatures.ts'
 
 const ID = 'cluster-rollout/prod'
 const inWorkflow = (workflowId: string) => ({ type: 'workflow', namespace: 'default', workflowId }) as const

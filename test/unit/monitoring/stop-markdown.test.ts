@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { SAME_ROLLOUT } from '../../../src/core/findings/remedy.js'
-import { stopMarkdown } from '../../../src/core/monitoring/stop-markdown.js'
-import type { Stop } from '../../../src/core/remedies/stop.js'
+import { SAME_ROLLOUT } from '../../../src/core/findings/remedy.ts'
+import { stopMarkdown } from '../../../src/core/monitoring/stop-markdown.ts'
+import type { Stop } from '../../../src/core/remedies/stop.ts'
 
 /** test/real/web-ui checks the same in a browser, for one failure. */
 const [COLUMNS, ROWS, GAP] = [56, 21, 2]

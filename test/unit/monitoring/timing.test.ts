@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import type { Hold } from '../../../src/core/model/hold.js'
-import type { NodeStep } from '../../../src/core/model/progress.js'
-import { blockedAtMs, whyBlocked } from '../../../src/core/monitoring/blocked.js'
-import { startTiming, type Timing, withProgress } from '../../../src/core/monitoring/timing.js'
-import { sayTimeSpan } from '../../../src/core/time/time-span.js'
-import { notifyField } from '../../../src/spec/notify.js'
-import { read } from '../../../src/spec/read.js'
-import { exposition, METRICS } from '../../../src/worker/metrics/exposition.js'
+import type { Hold } from '../../../src/core/model/hold.ts'
+import type { NodeStep } from '../../../src/core/model/progress.ts'
+import { blockedAtMs, whyBlocked } from '../../../src/core/monitoring/blocked.ts'
+import { startTiming, type Timing, withProgress } from '../../../src/core/monitoring/timing.ts'
+import { sayTimeSpan } from '../../../src/core/time/time-span.ts'
+import { notifyField } from '../../../src/spec/notify.ts'
+import { read } from '../../../src/spec/read.ts'
+import { exposition, METRICS } from '../../../src/worker/metrics/exposition.ts'
 
 const MINUTE = 60_000
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { PortError } from '../../../src/ports/errors.js'
-import { capabilityOf, type Machines } from '../../../src/ports/machines.js'
-import { SimulatedMachines } from '../../../src/providers/simulated/machines.js'
+import { PortError } from '../../../src/ports/errors.ts'
+import { capabilityOf, type Machines } from '../../../src/ports/machines.ts'
+import { SimulatedMachines } from '../../../src/providers/simulated/machines.ts'
 
 it('a provider that cannot stop machines is refused with a message that names the field to change', () => {
   const machines: Machines = {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { withDeadline } from '../../../src/ports/deadline.js'
-import { recognizeAzure } from '../../../src/providers/azure/recognize.js'
-import { aNode } from '../../support/builders.js'
+import { withDeadline } from '../../../src/ports/deadline.ts'
+import { recognizeAzure } from '../../../src/providers/azure/recognize.ts'
+import { aNode } from '../../support/builders.ts'
 
 const CLUSTER = { 'kubernetes.azure.com/cluster': 'nodes' }
 const POOL = { ...CLUSTER, 'kubernetes.azure.com/agentpool': 'pool1' }

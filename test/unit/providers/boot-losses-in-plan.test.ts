@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { bootLossesInPlan } from '../../../src/activities/plan/boot-losses-in-plan.js'
-import type { PlanInput } from '../../../src/activities/plan/check-input.js'
-import { PortError } from '../../../src/ports/errors.js'
+import { bootLossesInPlan } from '../../../src/activities/plan/boot-losses-in-plan.ts'
+import type { PlanInput } from '../../../src/activities/plan/check-input.ts'
+import { PortError } from '../../../src/ports/errors.ts'
 
 it('names a host that the plan could not read, beside the losses of the others', async () => {
   const hostState = async (id: string) => {

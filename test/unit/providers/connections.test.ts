@@ -1,7 +1,7 @@
 import { rootCertificates } from 'node:tls'
 import { expect, it } from 'vitest'
-import { secureContextOf } from '../../../src/http/secure-context.js'
-import { AtOnce } from '../../../src/providers/azure/at-once.js'
+import { secureContextOf } from '../../../src/http/secure-context.ts'
+import { AtOnce } from '../../../src/providers/azure/at-once.ts'
 
 it('builds one TLS context for the same certificates, and a new one after they have changed', () => {
   const [first = '', second = ''] = rootCertificates

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeRecord } from '../../../src/core/model/node.js'
-import { whyAnotherHost } from '../../../src/providers/etcd/on-hosts/control-hosts.js'
-import { apiServerEndpoint, etcdEndpoint, etcdPorts } from '../../../src/providers/etcd/on-hosts/endpoints.js'
-import { reportIn } from '../../../src/providers/etcd/on-hosts/processes.js'
-import { asSshHosts } from '../../../src/providers/ssh/recognize.js'
-import { aNode } from '../../support/builders.js'
+import type { NodeRecord } from '../../../src/core/model/node.ts'
+import { whyAnotherHost } from '../../../src/providers/etcd/on-hosts/control-hosts.ts'
+import { apiServerEndpoint, etcdEndpoint, etcdPorts } from '../../../src/providers/etcd/on-hosts/endpoints.ts'
+import { reportIn } from '../../../src/providers/etcd/on-hosts/processes.ts'
+import { asSshHosts } from '../../../src/providers/ssh/recognize.ts'
+import { aNode } from '../../support/builders.ts'
 
 /** Each text is the command of one process. */
 function running(...commands: string[]): ReturnType<typeof reportIn>['processes'] {

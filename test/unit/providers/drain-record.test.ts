@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { DrainAccount } from '../../../src/core/model/node-drain.js'
-import { dataOfDrains, drainRecordOf } from '../../../src/providers/kubernetes/records/drain-data.js'
-import { dataOf, recordOf } from '../../../src/providers/kubernetes/records/record-data.js'
-import { aRecord } from '../../support/builders.js'
+import type { DrainAccount } from '../../../src/core/model/node-drain.ts'
+import { dataOfDrains, drainRecordOf } from '../../../src/providers/kubernetes/records/drain-data.ts'
+import { dataOf, recordOf } from '../../../src/providers/kubernetes/records/record-data.ts'
+import { aRecord } from '../../support/builders.ts'
 
 const NODES = { count: 1, names: ['w-1'] }
 const ACCOUNT: Required<DrainAccount> = {

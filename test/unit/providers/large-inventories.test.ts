@@ -1,10 +1,10 @@
 import { mkdir, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
-import { valuesIn } from '../../../src/providers/ssh/ansible/yaml.js'
-import { readHosts } from '../../../src/providers/ssh/inventory.js'
-import { sshOptions } from '../../../src/providers/ssh/options.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { valuesIn } from '../../../src/providers/ssh/ansible/yaml.ts'
+import { readHosts } from '../../../src/providers/ssh/inventory.ts'
+import { sshOptions } from '../../../src/providers/ssh/options.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const NODES = '[nodes]\nw-1\n'
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LoginPace } from '../../../src/providers/ssh/login-pace.js'
+import { LoginPace } from '../../../src/providers/ssh/login-pace.ts'
 
 const HOST = { name: 'w-1', address: '10.0.0.1' }
 

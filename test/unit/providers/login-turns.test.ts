@@ -1,8 +1,8 @@
 import { chmod } from 'node:fs/promises'
 import { setImmediate as tick } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { LoginTurns } from '../../../src/providers/program/login-turns.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { LoginTurns } from '../../../src/providers/program/login-turns.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 it.each([
   ['proxyjump bastion', 3, 2],

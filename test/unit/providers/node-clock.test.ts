@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.js'
-import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
-import { readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
+import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.ts'
+import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.ts'
+import { readPod } from '../../../src/providers/kubernetes/pods/pod-record.ts'
 
 /** The pod is created at 0, and read at 100. `start` and `ready` are by the clock of its node. */
 type Report = readonly [by: 'list' | 'watch', at: number, start: number, ready: number]

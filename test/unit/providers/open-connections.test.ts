@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { type Hold, OpenConnections } from '../../../src/providers/ssh/open-connections.js'
+import { type Hold, OpenConnections } from '../../../src/providers/ssh/open-connections.ts'
 
 describe('the open SSH connections', () => {
   afterEach(() => vi.useRealTimers())

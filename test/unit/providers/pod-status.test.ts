@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { podStatus } from '../../../src/providers/kubernetes/pods/pod-status.js'
+import { podStatus } from '../../../src/providers/kubernetes/pods/pod-status.ts'
 
 const at = (second: number) => new Date(second * 1000).toISOString()
 const ended = (reason: string) => ({ terminated: { reason, startedAt: at(10), finishedAt: at(13) } })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { isRebootUnsure } from '../../../src/core/tasks/unsure-reboot.js'
-import { rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.js'
+import { isRebootUnsure } from '../../../src/core/tasks/unsure-reboot.ts'
+import { rebootSignalIn } from '../../../src/providers/ssh/reboot-scripts.ts'
 
 const signalOf = (running: string, installed: readonly string[], ...more: string[]) =>
   rebootSignalIn([`running ${running}`, ...installed.map((one) => `installed ${one}`), ...more].join('\n'))

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { withRecentReads } from '../../../src/providers/kubernetes/recent-workloads.js'
+import { withRecentReads } from '../../../src/providers/kubernetes/recent-workloads.ts'
 
 const WEB = 'Deployment shop/web'
 afterEach(() => vi.useRealTimers())

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { whyPodsAreRefused } from '../../../src/providers/kubernetes/replica-failure.js'
+import { whyPodsAreRefused } from '../../../src/providers/kubernetes/replica-failure.ts'
 
 const DENIED = 'pods "web-1" is forbidden: violates PodSecurity "restricted:latest"'
 const failure = (more = {}) => [

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { lossesOfHost, offerOfHost } from '../../../src/core/offer/host-offer.js'
-import { boundedOffer } from '../../../src/core/offer/offer-of-node.js'
-import { hostStateIn } from '../../../src/providers/ssh/services-and-mounts.js'
+import { lossesOfHost, offerOfHost } from '../../../src/core/offer/host-offer.ts'
+import { boundedOffer } from '../../../src/core/offer/offer-of-node.ts'
+import { hostStateIn } from '../../../src/providers/ssh/services-and-mounts.ts'
 
 it.each([
   [1, 'a disk that fstab lacks', '/mnt/my\\x20data xfs /dev/sdb1'],

@@ -5,12 +5,12 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { Deadline } from '../../../src/ports/deadline.js'
-import { isTemporary } from '../../../src/ports/errors.js'
-import { withSlowReads } from '../../../src/ports/slow-reads.js'
-import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
-import { type KubernetesCluster, kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
-import { standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
+import type { Deadline } from '../../../src/ports/deadline.ts'
+import { isTemporary } from '../../../src/ports/errors.ts'
+import { withSlowReads } from '../../../src/ports/slow-reads.ts'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
+import { type KubernetesCluster, kubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
+import { standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.ts'
 
 const READ = { doing: 'list the pods', path: '/api/v1/pods' }
 const LIST = JSON.stringify({ metadata: { resourceVersion: '5' }, items: [] })

@@ -1,10 +1,10 @@
 import { symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { Task } from '../../../src/core/model/task.js'
-import { readTaskFolder } from '../../../src/providers/ssh/tasks/folder.js'
-import { taskNotAllowed } from '../../../src/worker/allowed.js'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import type { Task } from '../../../src/core/model/task.ts'
+import { readTaskFolder } from '../../../src/providers/ssh/tasks/folder.ts'
+import { taskNotAllowed } from '../../../src/worker/allowed.ts'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const PROGRAM = '#!/bin/sh\necho current\n'
 const FILES = { check: PROGRAM, apply: PROGRAM }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
+import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.ts'
 
 const CLAIM = { persistentVolumeClaim: { claimName: 'files' } }
 const NFS = { nfs: { server: 'files.example', path: '/' } }

@@ -1,8 +1,8 @@
 import { setImmediate as later } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { demoArguments, PROVIDERS } from '../../../demo/arguments.js'
-import { Cleanup } from '../../../demo/cleanup.js'
-import { sayNext } from '../../../demo/next.js'
+import { demoArguments, PROVIDERS } from '../../../demo/arguments.ts'
+import { Cleanup } from '../../../demo/cleanup.ts'
+import { sayNext } from '../../../demo/next.ts'
 import { DEMOS } from '../../../scripts/suites.mjs'
 
 it.each([...DEMOS, '--fail drain', ...PROVIDERS.map((name) => `--provider ${name}`)])(

@@ -5,7 +5,7 @@ import { ROOT } from '../../../scripts/install.mjs'
 import { readResults } from '../../../scripts/results.mjs'
 import { runCommands } from '../../../scripts/run-commands.mjs'
 import { progressLines, resultsOf, slowestLines, withoutPassed } from '../../../scripts/suite-progress.mjs'
-import { folderWith } from '../../support/ssh/folder-with.js'
+import { folderWith } from '../../support/ssh/folder-with.ts'
 
 const PASSES = "it('passes', () => {})"
 

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { demoArguments, FAILURES, PROVIDERS } from '../../../demo/arguments.js'
+import { demoArguments, FAILURES, PROVIDERS } from '../../../demo/arguments.ts'
 import { problems } from '../../../scripts/checks/test-lists.mjs'
 import { benchmarks, commandsOf, DEMOS, ON_BOTH, SLOW, seedsOf, testFiles, VERSION } from '../../../scripts/suites.mjs'
 

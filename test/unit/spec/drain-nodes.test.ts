@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { parseStrictRollout } from '../../../src/client/strict-spec.js'
-import type { RolloutSpec } from '../../../src/core/model/spec.js'
-import { parseTarget } from '../../../src/spec/parse.js'
+import { parseStrictRollout } from '../../../src/client/strict-spec.ts'
+import type { RolloutSpec } from '../../../src/core/model/spec.ts'
+import { parseTarget } from '../../../src/spec/parse.ts'
 
 const TARGET = { cluster: 'prod', kubernetes: { context: 'prod' } }
 const NAMED = { drainNodes: { names: ['w-1'] } }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { parseRollout, parseTarget } from '../../../src/spec/parse.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
-import { accepted, ETCD, ofGpu, ofWorker, problemsOf, type Request, request, wrongIn } from './requests.js'
+import { parseRollout, parseTarget } from '../../../src/spec/parse.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
+import { accepted, ETCD, ofGpu, ofWorker, problemsOf, type Request, request, wrongIn } from './requests.ts'
 
 describe('unknown fields in a spec', () => {
   it.each<[string, Request, string[]]>([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { read } from '../../../src/spec/read.js'
-import { problemsOf } from './requests.js'
+import { read } from '../../../src/spec/read.ts'
+import { problemsOf } from './requests.ts'
 
 it.each<[string, z.ZodType, unknown]>([
   ['is missing; it must be an object', z.object({}), undefined],

@@ -1,10 +1,10 @@
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { DefaultLogger } from '@temporalio/worker'
 import { expect, it } from 'vitest'
-import { checkSpec } from '../../../src/activities/begin/check-spec.js'
-import type { Executions } from '../../../src/ports/executions.js'
-import { createWorld } from '../../../src/worker/world.js'
-import { TEST_ACCESS } from '../../support/rollout/access.js'
+import { checkSpec } from '../../../src/activities/begin/check-spec.ts'
+import type { Executions } from '../../../src/ports/executions.ts'
+import { createWorld } from '../../../src/worker/world.ts'
+import { TEST_ACCESS } from '../../support/rollout/access.ts'
 
 const SIMULATED = { provider: 'simulated', url: 'http://127.0.0.1:1', cluster: 'prod' }
 const SPEC = { cluster: 'prod', kubernetes: { inCluster: true }, machines: SIMULATED, etcd: SIMULATED, rollout: true }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { DRAIN_POLICY } from '../../support/builders.js'
-import { request, specOf } from './requests.js'
+import { DRAIN_POLICY } from '../../support/builders.ts'
+import { request, specOf } from './requests.ts'
 
 describe('a parsed spec', () => {
   it('CKS-02 has all defaults, and only stores settings', () => {

@@ -1,8 +1,8 @@
-import type { Problem } from '../../../src/core/model/problem.js'
-import type { RolloutSpec } from '../../../src/core/model/spec.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import type { Parsed } from '../../../src/spec/read.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
+import type { Problem } from '../../../src/core/model/problem.ts'
+import type { RolloutSpec } from '../../../src/core/model/spec.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import type { Parsed } from '../../../src/spec/read.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
 
 export type Request = Record<string, unknown>
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { azureOptions } from '../../../src/providers/azure/options.js'
-import { etcdOptions } from '../../../src/providers/etcd/schema.js'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { read } from '../../../src/spec/read.js'
-import { ETCD, ofGpu, ofWorker, problemsOf, request } from './requests.js'
+import { azureOptions } from '../../../src/providers/azure/options.ts'
+import { etcdOptions } from '../../../src/providers/etcd/schema.ts'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { read } from '../../../src/spec/read.ts'
+import { ETCD, ofGpu, ofWorker, problemsOf, request } from './requests.ts'
 
 const said = (given: unknown) =>
   problemsOf(parseRollout(given)).map(({ where, what, fix }) => `${where}: ${what}; ${fix}`)

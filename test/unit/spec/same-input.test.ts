@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { withFields } from '../../../src/core/findings/further-fields.js'
-import { parseAcceptance } from '../../../src/spec/acceptance.js'
-import { parseTarget } from '../../../src/spec/parse.js'
+import { withFields } from '../../../src/core/findings/further-fields.ts'
+import { parseAcceptance } from '../../../src/spec/acceptance.ts'
+import { parseTarget } from '../../../src/spec/parse.ts'
 
 const target = { cluster: 'prod', kubernetes: { context: 'prod' }, machines: { provider: 'ssh', nodes: ['w-1'] } }
 const spec = { ...target, rollout: true, task: 'patch', drain: { startFirst: 'auto' } }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { rolloutSchema, writtenJsonSchema } from '../../../src/spec/schema.js'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { rolloutSchema, writtenJsonSchema } from '../../../src/spec/schema.ts'
 
 const GOOD = {
   cluster: 'prod-eu',

@@ -1,8 +1,8 @@
 import { expect, expectTypeOf, it } from 'vitest'
 import { z } from 'zod'
-import { parseStrictRollout, type StrictRolloutRequest, strictJsonSchema } from '../../../src/client/strict-spec.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { request } from './requests.js'
+import { parseStrictRollout, type StrictRolloutRequest, strictJsonSchema } from '../../../src/client/strict-spec.ts'
+import type { RolloutRequest } from '../../../src/spec/schema.ts'
+import { request } from './requests.ts'
 
 const jsonSchema = z.fromJSONSchema(JSON.parse(JSON.stringify(strictJsonSchema())))
 

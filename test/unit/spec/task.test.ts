@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { type TaskOptions, withTaskOptions } from '../../../src/cli/input/task-options.js'
-import { type Request, request, specOf, wrongIn } from './requests.js'
+import { type TaskOptions, withTaskOptions } from '../../../src/cli/input/task-options.ts'
+import { type Request, request, specOf, wrongIn } from './requests.ts'
 
 const withTask = (task: unknown, more: Request = {}): Request => request({ rollout: true, task, ...more })
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { workloadPolicy } from '../../../src/core/workloads/workload.js'
-import { request, specOf, wrongIn } from './requests.js'
+import { workloadPolicy } from '../../../src/core/workloads/workload.ts'
+import { request, specOf, wrongIn } from './requests.ts'
 
 describe('the field workloads', () => {
   it.each([{}, { workloads: {} }])('has the defaults in %j', (fields) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { parseRollout } from '../../../src/spec/parse.js'
-import { sayProblems } from '../../../src/spec/say-problems.js'
-import { ETCD, ofGpu, ofWorker, problemsOf, request, specOf, wrongIn } from './requests.js'
+import { parseRollout } from '../../../src/spec/parse.ts'
+import { sayProblems } from '../../../src/spec/say-problems.ts'
+import { ETCD, ofGpu, ofWorker, problemsOf, request, specOf, wrongIn } from './requests.ts'
 
 describe('a duration in a spec', () => {
   it.each<[string, unknown, number]>([

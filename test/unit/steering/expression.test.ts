@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { testObjects } from '../../../src/providers/kubernetes/gates/test-objects.js'
-import { whyNotExpression } from '../../../src/spec/expression.js'
+import { testObjects } from '../../../src/providers/kubernetes/gates/test-objects.ts'
+import { whyNotExpression } from '../../../src/spec/expression.ts'
 
 const NOW = Date.parse('2027-03-01T12:00:00Z')
 const READY = 'status.conditions.exists(c, c.type == "Ready" && c.status == "True")'

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { admit } from '../../../src/core/admission/admit.js'
-import { whyNotApprovable, withApproval, withQuestion } from '../../../src/core/admission/approval.js'
-import { afterCheck } from '../../../src/core/admission/soak.js'
-import { type GateReading, type Soak, START_STATE, type SteeringState } from '../../../src/core/model/steering-state.js'
-import { withNodeDone, withStagesEnded } from '../../../src/core/steering/stages.js'
-import { policyOf } from '../../support/steering/policy.js'
+import { admit } from '../../../src/core/admission/admit.ts'
+import { whyNotApprovable, withApproval, withQuestion } from '../../../src/core/admission/approval.ts'
+import { afterCheck } from '../../../src/core/admission/soak.ts'
+import { type GateReading, type Soak, START_STATE, type SteeringState } from '../../../src/core/model/steering-state.ts'
+import { withNodeDone, withStagesEnded } from '../../../src/core/steering/stages.ts'
+import { policyOf } from '../../support/steering/policy.ts'
 
 const policy = policyOf({
   stages: [{ nodes: 1, approval: true, approvalTimeout: '1m', soak: '1h' }],

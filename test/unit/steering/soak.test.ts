@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { approvalRequest } from '../../../src/core/admission/approval-request.js'
-import { afterCheck, hasPassed, type SoakCheck } from '../../../src/core/admission/soak.js'
-import type { BatchNode } from '../../../src/core/model/batch.js'
-import { type Soak, START_STATE } from '../../../src/core/model/steering-state.js'
-import { withPosition, withSoak } from '../../../src/core/steering/stages.js'
+import { approvalRequest } from '../../../src/core/admission/approval-request.ts'
+import { afterCheck, hasPassed, type SoakCheck } from '../../../src/core/admission/soak.ts'
+import type { BatchNode } from '../../../src/core/model/batch.ts'
+import { type Soak, START_STATE } from '../../../src/core/model/steering-state.ts'
+import { withPosition, withSoak } from '../../../src/core/steering/stages.ts'
 
 const observed = { nodes: [], nodeCount: 0, pods: 0, workloads: [], workloadCount: 0 }
 const FINE = { brokenNodes: [], harmed: [], hasPods: true, observed }

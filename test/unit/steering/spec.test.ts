@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { NO_STEERING } from '../../../src/core/model/steering-policy.js'
-import { policyOf } from '../../support/steering/policy.js'
+import { NO_STEERING } from '../../../src/core/model/steering-policy.ts'
+import { policyOf } from '../../support/steering/policy.ts'
 
 const GATE = { name: 'errors', endpoint: 'main', query: 'errors', max: 0 }
 const window = (changes: object) => ({ windows: [{ start: '22:00', duration: '6h', timeZone: 'UTC', ...changes }] })

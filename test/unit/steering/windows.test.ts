@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { calendarOf } from '../../../src/activities/steering/calendar.js'
-import type { Intent } from '../../../src/core/admission/rule.js'
-import { outsideWindows, usualSeconds } from '../../../src/core/admission/window.js'
-import { START_POSITION } from '../../../src/core/model/batch.js'
-import { START_STATE } from '../../../src/core/model/steering-state.js'
-import { estimateEndMs } from '../../../src/core/steering/estimate.js'
-import { expectedSteeredEnd } from '../../../src/core/steering/expected-end.js'
-import { policyOf } from '../../support/steering/policy.js'
+import { calendarOf } from '../../../src/activities/steering/calendar.ts'
+import type { Intent } from '../../../src/core/admission/rule.ts'
+import { outsideWindows, usualSeconds } from '../../../src/core/admission/window.ts'
+import { START_POSITION } from '../../../src/core/model/batch.ts'
+import { START_STATE } from '../../../src/core/model/steering-state.ts'
+import { estimateEndMs } from '../../../src/core/steering/estimate.ts'
+import { expectedSteeredEnd } from '../../../src/core/steering/expected-end.ts'
+import { policyOf } from '../../support/steering/policy.ts'
 
 const NIGHT = { days: ['Sat'], start: '22:00', duration: '6h', timeZone: 'Europe/Berlin' }
 const EARLY = { days: ['Sun'], start: '2:30', duration: '1h' }

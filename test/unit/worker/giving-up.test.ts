@@ -1,7 +1,7 @@
 import type { Worker } from '@temporalio/worker'
 import { expect, it } from 'vitest'
-import { certificateExpired, endsAfterFailure, givesUp } from '../../../src/worker/giving-up.js'
-import { selfSigned } from '../../support/kubernetes/certificates.js'
+import { certificateExpired, endsAfterFailure, givesUp } from '../../../src/worker/giving-up.ts'
+import { selfSigned } from '../../support/kubernetes/certificates.ts'
 
 it.each([
   ['silent', 0, false, false, true],

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { workflowBundle } from '../../support/temporal/bundle.js'
+import { workflowBundle } from '../../support/temporal/bundle.ts'
 
 /** The folders that workflow code may import from. Other code may not work in Temporal's workflow sandbox. */
 const FOLDERS = ['src/api', 'src/core', 'src/workflows']

@@ -1,6 +1,6 @@
-import { type Finding, isRefusal, warning } from '../../../core/findings/finding.js'
-import { autoscaleVerdict, peaksOf } from '../../../core/strategies/replace/autoscalers.js'
-import type { CheckInput } from '../check-input.js'
+import { type Finding, isRefusal, warning } from '../../../core/findings/finding.ts'
+import { autoscaleVerdict, peaksOf } from '../../../core/strategies/replace/autoscalers.ts'
+import type { CheckInput } from '../check-input.ts'
 
 /** Checks that no autoscaler at the provider answers the spares with deletions. */
 async function checkAutoscalers({ step, spec: { only }, facts }: CheckInput): Promise<Finding[]> {

@@ -1,8 +1,8 @@
-import { type Finding, isRefusal } from '../../../core/findings/finding.js'
-import { emptyZoneVerdict, nodesOfSmallGroups } from '../../../core/strategies/replace/empty-zones.js'
-import { inParallel } from '../../../ports/in-parallel.js'
-import { READS_AT_ONCE, WorkloadReader } from '../../workloads/workload-reader.js'
-import type { CheckInput } from '../check-input.js'
+import { type Finding, isRefusal } from '../../../core/findings/finding.ts'
+import { emptyZoneVerdict, nodesOfSmallGroups } from '../../../core/strategies/replace/empty-zones.ts'
+import { inParallel } from '../../../ports/in-parallel.ts'
+import { READS_AT_ONCE, WorkloadReader } from '../../workloads/workload-reader.ts'
+import type { CheckInput } from '../check-input.ts'
 
 export async function emptyZoneRefusals(input: CheckInput): Promise<Finding[]> {
   return input.spec.rollout ? (await verdictOf(input)).filter(isRefusal) : []

@@ -1,12 +1,12 @@
-import { byCause } from '../../../core/findings/by-cause.js'
-import { type Finding, refusal } from '../../../core/findings/finding.js'
-import { saidOnce } from '../../../core/findings/said-once.js'
-import { goalOf } from '../../../core/goals/table.js'
-import { unknownHosts } from '../../../core/hosts/host-problems.js'
-import { noJobRefusals } from '../../../core/hosts/no-job.js'
-import { clusterVersions } from '../../../core/strategies/services/cluster-versions.js'
-import { skewProblems } from '../../../core/strategies/services/version-skew.js'
-import type { CheckInput } from '../check-input.js'
+import { byCause } from '../../../core/findings/by-cause.ts'
+import { type Finding, refusal } from '../../../core/findings/finding.ts'
+import { saidOnce } from '../../../core/findings/said-once.ts'
+import { goalOf } from '../../../core/goals/table.ts'
+import { unknownHosts } from '../../../core/hosts/host-problems.ts'
+import { noJobRefusals } from '../../../core/hosts/no-job.ts'
+import { clusterVersions } from '../../../core/strategies/services/cluster-versions.ts'
+import { skewProblems } from '../../../core/strategies/services/version-skew.ts'
+import type { CheckInput } from '../check-input.ts'
 
 /** Refuses hosts that noderoll cannot read, a release with mistakes, and versions that Kubernetes or etcd do not support together. */
 export async function hostRefusals({ step: { connections, attempt }, spec, facts }: CheckInput): Promise<Finding[]> {

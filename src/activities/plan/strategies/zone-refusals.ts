@@ -1,8 +1,8 @@
-import { type Finding, refusalsFor } from '../../../core/findings/finding.js'
-import { isOutOfDate } from '../../../core/model/member.js'
-import { isRolled } from '../../../core/model/spec.js'
-import { mayChangeZone, zonalProblems } from '../../../core/strategies/replace/zonal-volumes.js'
-import type { CheckInput } from '../check-input.js'
+import { type Finding, refusalsFor } from '../../../core/findings/finding.ts'
+import { isOutOfDate } from '../../../core/model/member.ts'
+import { isRolled } from '../../../core/model/spec.ts'
+import { mayChangeZone, zonalProblems } from '../../../core/strategies/replace/zonal-volumes.ts'
+import type { CheckInput } from '../check-input.ts'
 
 /** Returns why noderoll refuses to replace machines whose volumes may not work on the new machines (VMSS-12). */
 export async function zoneRefusals({

@@ -1,13 +1,13 @@
-import { failure } from '../../../api/failures.js'
-import { heldByDeadNode, outOfService } from '../../../core/drain/dead-node.js'
-import { emptyChange } from '../../../core/marks/drain.js'
-import { isEmptied } from '../../../core/model/drain-mark.js'
-import { podName } from '../../../core/model/pods.js'
-import { sayNames } from '../../../core/text/lists.js'
-import { toBeGone } from '../../drain/pods-left.js'
-import { changeNode } from '../../node/change-node.js'
-import { myNode } from '../../node/my-node.js'
-import { defineStep } from '../../run/define-step.js'
+import { failure } from '../../../api/failures.ts'
+import { heldByDeadNode, outOfService } from '../../../core/drain/dead-node.ts'
+import { emptyChange } from '../../../core/marks/drain.ts'
+import { isEmptied } from '../../../core/model/drain-mark.ts'
+import { podName } from '../../../core/model/pods.ts'
+import { sayNames } from '../../../core/text/lists.ts'
+import { toBeGone } from '../../drain/pods-left.ts'
+import { changeNode } from '../../node/change-node.ts'
+import { myNode } from '../../node/my-node.ts'
+import { defineStep } from '../../run/define-step.ts'
 
 /** The drain has followed a cache. This step asks the API server whether the node is empty. */
 export const noteEmpty = defineStep<'noteEmpty', 'needsLease'>(

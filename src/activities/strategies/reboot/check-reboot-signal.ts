@@ -1,7 +1,7 @@
-import { failure } from '../../../api/failures.js'
-import { sayRebootInVain } from '../../../core/hosts/reboot-in-vain.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import { defineStep } from '../../run/define-step.js'
+import { failure } from '../../../api/failures.ts'
+import { sayRebootInVain } from '../../../core/hosts/reboot-in-vain.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import { defineStep } from '../../run/define-step.ts'
 
 /** Stops the rollout if a reboot has not helped. Otherwise, each scheduled rollout would reboot all hosts in vain. */
 export const checkRebootSignal = defineStep<'checkRebootSignal'>(

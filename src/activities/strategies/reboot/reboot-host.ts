@@ -1,9 +1,9 @@
-import { batchNodeName } from '../../../core/model/batch.js'
-import { sayRebooting } from '../../../core/monitoring/restart-waits.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import { TakeDown } from '../../machine/take-down.js'
-import { defineStep } from '../../run/define-step.js'
-import { normal, warning } from '../../run/node-events.js'
+import { batchNodeName } from '../../../core/model/batch.ts'
+import { sayRebooting } from '../../../core/monitoring/restart-waits.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import { TakeDown } from '../../machine/take-down.ts'
+import { defineStep } from '../../run/define-step.ts'
+import { normal, warning } from '../../run/node-events.ts'
 
 /** Reboots a host after the same checks as a stop. Waits until it has a new boot id, and its services run. */
 export const rebootHost = defineStep<'rebootHost', 'needsLease'>(

@@ -1,11 +1,11 @@
-import { failure } from '../../../api/failures.js'
-import type { RunningNode } from '../../../core/model/batch.js'
-import type { Machine } from '../../../core/model/machine.js'
-import { type Member, nameOf } from '../../../core/model/member.js'
-import type { NodeRecord } from '../../../core/model/node.js'
-import { addedMachines } from '../../../core/model/record.js'
-import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
-import { needsNoSpare, openSpares } from '../../../core/strategies/replace/own-spare.js'
+import { failure } from '../../../api/failures.ts'
+import type { RunningNode } from '../../../core/model/batch.ts'
+import type { Machine } from '../../../core/model/machine.ts'
+import { type Member, nameOf } from '../../../core/model/member.ts'
+import type { NodeRecord } from '../../../core/model/node.ts'
+import { addedMachines } from '../../../core/model/record.ts'
+import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.ts'
+import { needsNoSpare, openSpares } from '../../../core/strategies/replace/own-spare.ts'
 import {
   isInService,
   isOld,
@@ -13,19 +13,19 @@ import {
   type ReplacePool,
   replacePoolNow,
   whyNotReplaced,
-} from '../../../core/strategies/replace/replace-pool.js'
-import { sayNames, sayReasons } from '../../../core/text/lists.js'
-import { PortError, portErrorKind } from '../../../ports/errors.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
-import { defineStep } from '../../run/define-step.js'
-import { normal } from '../../run/node-events.js'
-import { type Seen, waitFor } from '../../run/wait.js'
-import { type Adjusted, adjustGroup } from './adjust-group.js'
-import { markSpares } from './mark-spares.js'
-import { type Shortage, useNextOffering } from './next-offering.js'
-import { protectMachines } from './protect-machines.js'
-import { settleGroup } from './stored-groups.js'
+} from '../../../core/strategies/replace/replace-pool.ts'
+import { sayNames, sayReasons } from '../../../core/text/lists.ts'
+import { PortError, portErrorKind } from '../../../ports/errors.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import { type ClusterFacts, readFacts } from '../../cluster/facts.ts'
+import { defineStep } from '../../run/define-step.ts'
+import { normal } from '../../run/node-events.ts'
+import { type Seen, waitFor } from '../../run/wait.ts'
+import { type Adjusted, adjustGroup } from './adjust-group.ts'
+import { markSpares } from './mark-spares.ts'
+import { type Shortage, useNextOffering } from './next-offering.ts'
+import { protectMachines } from './protect-machines.ts'
+import { settleGroup } from './stored-groups.ts'
 
 const LEAST_SECONDS = 1
 /** If no node changes, noderoll reads all machines again after this time, unless the provider needs a longer pause. */

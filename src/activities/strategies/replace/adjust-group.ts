@@ -1,19 +1,19 @@
-import type { Machine } from '../../../core/model/machine.js'
-import type { ClusterRecord, GroupRecord } from '../../../core/model/record.js'
+import type { Machine } from '../../../core/model/machine.ts'
+import type { ClusterRecord, GroupRecord } from '../../../core/model/record.ts'
 import {
   type GroupState,
   withoutRemoval,
   withoutWrite,
   withRemoval,
-} from '../../../core/strategies/replace/group-record.js'
-import { type NextCapacity, nextCapacity } from '../../../core/strategies/replace/next-capacity.js'
-import type { Replacing } from '../../../core/strategies/replace/replace-pool.js'
-import { isNotAccepted } from '../../../ports/errors.js'
-import { capabilityOf, type MachineGroup, type Operation } from '../../../ports/machines.js'
-import type { ClusterFacts } from '../../cluster/facts.js'
-import { listMachines } from '../../cluster/list-machines.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { updateRecord } from '../../run/update-record.js'
+} from '../../../core/strategies/replace/group-record.ts'
+import { type NextCapacity, nextCapacity } from '../../../core/strategies/replace/next-capacity.ts'
+import type { Replacing } from '../../../core/strategies/replace/replace-pool.ts'
+import { isNotAccepted } from '../../../ports/errors.ts'
+import { capabilityOf, type MachineGroup, type Operation } from '../../../ports/machines.ts'
+import type { ClusterFacts } from '../../cluster/facts.ts'
+import { listMachines } from '../../cluster/list-machines.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { updateRecord } from '../../run/update-record.ts'
 
 export type Adjusted =
   | { readonly kind: 'enough'; readonly record: GroupRecord }

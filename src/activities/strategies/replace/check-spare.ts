@@ -1,10 +1,10 @@
-import { failure } from '../../../api/failures.js'
-import type { VerifyJob } from '../../../api/verify-activities.js'
-import { batchNodeName } from '../../../core/model/batch.js'
-import { isBeingDeleted } from '../../../core/model/machine.js'
-import type { Step } from '../../run/define-step.js'
-import { checkOffer } from '../../verify/check-offer.js'
-import { checkNode } from '../../verify/node-checks.js'
+import { failure } from '../../../api/failures.ts'
+import type { VerifyJob } from '../../../api/verify-activities.ts'
+import { batchNodeName } from '../../../core/model/batch.ts'
+import { isBeingDeleted } from '../../../core/model/machine.ts'
+import type { Step } from '../../run/define-step.ts'
+import { checkOffer } from '../../verify/check-offer.ts'
+import { checkNode } from '../../verify/node-checks.ts'
 
 /**
  * Checks a verified spare once more, right before the deletion of the old machine. Returns the reasons to wait. Throws

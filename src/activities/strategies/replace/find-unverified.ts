@@ -1,10 +1,10 @@
-import { acceptedLosses } from '../../../core/change/acceptance.js'
-import { toBatch } from '../../../core/choice/next-batch.js'
-import { isRolled } from '../../../core/model/spec.js'
-import { LARGEST_BATCH } from '../../../core/pools/budget.js'
-import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.js'
-import { readFacts } from '../../cluster/facts.js'
-import { defineStep } from '../../run/define-step.js'
+import { acceptedLosses } from '../../../core/change/acceptance.ts'
+import { toBatch } from '../../../core/choice/next-batch.ts'
+import { isRolled } from '../../../core/model/spec.ts'
+import { LARGEST_BATCH } from '../../../core/pools/budget.ts'
+import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.ts'
+import { readFacts } from '../../cluster/facts.ts'
+import { defineStep } from '../../run/define-step.ts'
 
 /** Finds the new nodes that no replacement will verify, for example because their rollout was terminated. */
 export const findUnverified = defineStep<'findUnverified'>(

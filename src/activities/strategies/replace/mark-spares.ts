@@ -1,12 +1,12 @@
-import { matchMachines } from '../../../core/cluster/membership.js'
-import { markSpareChange, unmarkSpareChange } from '../../../core/groups/spare-mark.js'
-import type { NodeRecord } from '../../../core/model/node.js'
-import { addedMachines } from '../../../core/model/record.js'
-import { inParallel } from '../../../ports/in-parallel.js'
-import type { ClusterFacts } from '../../cluster/facts.js'
-import { changeNode } from '../../node/change-node.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { SharedWrites } from './shared-writes.js'
+import { matchMachines } from '../../../core/cluster/membership.ts'
+import { markSpareChange, unmarkSpareChange } from '../../../core/groups/spare-mark.ts'
+import type { NodeRecord } from '../../../core/model/node.ts'
+import { addedMachines } from '../../../core/model/record.ts'
+import { inParallel } from '../../../ports/in-parallel.ts'
+import type { ClusterFacts } from '../../cluster/facts.ts'
+import { changeNode } from '../../node/change-node.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { SharedWrites } from './shared-writes.ts'
 
 const WRITES_AT_ONCE = 10
 

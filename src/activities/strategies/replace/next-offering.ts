@@ -1,10 +1,10 @@
-import type { NodeJob } from '../../../api/activities.js'
-import { nextOffering } from '../../../core/groups/group-model.js'
-import type { Machine } from '../../../core/model/machine.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { warning } from '../../run/node-events.js'
-import { removeUnused } from './adjust-group.js'
+import type { NodeJob } from '../../../api/activities.ts'
+import { nextOffering } from '../../../core/groups/group-model.ts'
+import type { Machine } from '../../../core/model/machine.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { warning } from '../../run/node-events.ts'
+import { removeUnused } from './adjust-group.ts'
 
 /** The provider has no capacity or quota for a new machine with this offering. */
 export interface Shortage {

@@ -1,10 +1,10 @@
-import type { Machine } from '../../../core/model/machine.js'
-import { addedMachines } from '../../../core/model/record.js'
-import { inParallel } from '../../../ports/in-parallel.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import type { ClusterFacts } from '../../cluster/facts.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { SharedWrites } from './shared-writes.js'
+import type { Machine } from '../../../core/model/machine.ts'
+import { addedMachines } from '../../../core/model/record.ts'
+import { inParallel } from '../../../ports/in-parallel.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import type { ClusterFacts } from '../../cluster/facts.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { SharedWrites } from './shared-writes.ts'
 
 const WRITES_AT_ONCE = 10
 

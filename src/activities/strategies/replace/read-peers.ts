@@ -1,13 +1,13 @@
-import { addedMachines } from '../../../core/model/record.js'
-import { offerOfGroup } from '../../../core/offer/offer-of-group.js'
-import { offerOf } from '../../../core/offer/offer-of-node.js'
-import { isInService } from '../../../core/strategies/replace/replace-pool.js'
-import { readFacts } from '../../cluster/facts.js'
-import { defineStep } from '../../run/define-step.js'
-import { updateRecord } from '../../run/update-record.js'
-import { testOldNodes } from '../../test-pod/first-test.js'
-import { readRunning } from '../../verify/read-running.js'
-import { WorkloadReader } from '../../workloads/workload-reader.js'
+import { addedMachines } from '../../../core/model/record.ts'
+import { offerOfGroup } from '../../../core/offer/offer-of-group.ts'
+import { offerOf } from '../../../core/offer/offer-of-node.ts'
+import { isInService } from '../../../core/strategies/replace/replace-pool.ts'
+import { readFacts } from '../../cluster/facts.ts'
+import { defineStep } from '../../run/define-step.ts'
+import { updateRecord } from '../../run/update-record.ts'
+import { testOldNodes } from '../../test-pod/first-test.ts'
+import { readRunning } from '../../verify/read-running.ts'
+import { WorkloadReader } from '../../workloads/workload-reader.ts'
 
 /** noderoll reads the pods of this many old nodes. */
 const SAMPLE = 5

@@ -1,13 +1,13 @@
-import { failure } from '../../../api/failures.js'
-import { type Member, nameOf } from '../../../core/model/member.js'
-import { failedReplacements, lackedCapacity } from '../../../core/strategies/replace/failed-replacements.js'
-import { groupMembers } from '../../../core/strategies/replace/group-members.js'
-import { sayNames } from '../../../core/text/lists.js'
-import type { ClusterFacts } from '../../cluster/facts.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { runningChanges } from '../../workloads/changed-facts.js'
-import { adjustGroup } from './adjust-group.js'
-import { removeIfUseless } from './useless-machines.js'
+import { failure } from '../../../api/failures.ts'
+import { type Member, nameOf } from '../../../core/model/member.ts'
+import { failedReplacements, lackedCapacity } from '../../../core/strategies/replace/failed-replacements.ts'
+import { groupMembers } from '../../../core/strategies/replace/group-members.ts'
+import { sayNames } from '../../../core/text/lists.ts'
+import type { ClusterFacts } from '../../cluster/facts.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { runningChanges } from '../../workloads/changed-facts.ts'
+import { adjustGroup } from './adjust-group.ts'
+import { removeIfUseless } from './useless-machines.ts'
 
 /** A person may just have repaired the machine. It gets this share of `verify.timeout` to join. */
 const SHARE_TO_JOIN = 1 / 5

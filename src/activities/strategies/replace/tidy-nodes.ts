@@ -1,7 +1,7 @@
-import { isOverdue, sayOverdue } from '../../../core/cluster/leaving-nodes.js'
-import { readFacts } from '../../cluster/facts.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { unmarkSpares } from './mark-spares.js'
+import { isOverdue, sayOverdue } from '../../../core/cluster/leaving-nodes.ts'
+import { readFacts } from '../../cluster/facts.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { unmarkSpares } from './mark-spares.ts'
 
 /** Ends the protection from cluster-autoscaler. Returns a warning if nothing deletes the Nodes of deleted machines. */
 export async function tidyNodes(step: LeaseStep): Promise<string[]> {

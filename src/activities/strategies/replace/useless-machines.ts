@@ -1,9 +1,9 @@
-import type { Member } from '../../../core/model/member.js'
-import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.js'
-import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
-import { mayHoldData } from '../../data/data-loss.js'
-import type { LeaseStep } from '../../run/define-step.js'
-import { removeUnused } from './adjust-group.js'
+import type { Member } from '../../../core/model/member.ts'
+import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.ts'
+import { type ClusterFacts, readFacts } from '../../cluster/facts.ts'
+import { mayHoldData } from '../../data/data-loss.ts'
+import type { LeaseStep } from '../../run/define-step.ts'
+import { removeUnused } from './adjust-group.ts'
 
 /** Returns true if it has deleted the machine. It reads the machine again, because its node may just have joined. */
 export async function removeIfUseless(step: LeaseStep, groupId: string, machineId: string): Promise<boolean> {

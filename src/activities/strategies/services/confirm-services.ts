@@ -1,5 +1,5 @@
-import { capabilityOf } from '../../../ports/machines.js'
-import { defineStep } from '../../run/define-step.js'
+import { capabilityOf } from '../../../ports/machines.ts'
+import { defineStep } from '../../run/define-step.ts'
 
 /** Makes the new files of a verified node the last working state. */
 export const confirmServices = defineStep<'confirmServices'>(

@@ -1,8 +1,8 @@
-import { failure } from '../../../api/failures.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import type { HostService } from '../../../ports/services.js'
-import type { Step } from '../../run/define-step.js'
-import { pause } from '../../run/wait.js'
+import { failure } from '../../../api/failures.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import type { HostService } from '../../../ports/services.ts'
+import type { Step } from '../../run/define-step.ts'
+import { pause } from '../../run/wait.ts'
 
 /** Throws if the health check of a running service fails before its update. It would also fail after a rollback. */
 export async function tryHealthChecks(

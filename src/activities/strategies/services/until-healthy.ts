@@ -1,8 +1,8 @@
-import { failure } from '../../../api/failures.js'
-import { type HealthySince, judgeHealth } from '../../../core/strategies/services/health.js'
-import type { CheckedService, Services } from '../../../ports/services.js'
-import type { Step } from '../../run/define-step.js'
-import { pause } from '../../run/wait.js'
+import { failure } from '../../../api/failures.ts'
+import { type HealthySince, judgeHealth } from '../../../core/strategies/services/health.ts'
+import type { CheckedService, Services } from '../../../ports/services.ts'
+import type { Step } from '../../run/define-step.ts'
+import { pause } from '../../run/wait.ts'
 
 /** Waits until a service has stayed healthy for long enough after its restart (KTRW-06). Returns the id of its run. */
 export async function untilHealthy(

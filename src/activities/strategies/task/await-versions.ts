@@ -1,8 +1,8 @@
-import { serverName } from '../../../core/model/batch.js'
-import { taskOf } from '../../../core/model/task.js'
-import { versionLike } from '../../../core/tasks/versions.js'
-import { defineStep } from '../../run/define-step.js'
-import { timeLimit, waitFor } from '../../run/wait.js'
+import { serverName } from '../../../core/model/batch.ts'
+import { taskOf } from '../../../core/model/task.ts'
+import { versionLike } from '../../../core/tasks/versions.ts'
+import { defineStep } from '../../run/define-step.ts'
+import { timeLimit, waitFor } from '../../run/wait.ts'
 
 /** An exit code proves no upgrade. Only the versions that the running programs report do. */
 export const awaitVersions = defineStep<'awaitVersions'>(

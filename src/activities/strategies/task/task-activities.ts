@@ -1,12 +1,12 @@
-import type { RolloutActivities } from '../../../api/activities.js'
-import type { TaskActivities } from '../../../api/tasks.js'
-import type { World } from '../../../ports/connections.js'
-import type { WithLimit } from '../../run/define-step.js'
-import { awaitTask } from './await-task.js'
-import { awaitVersions } from './await-versions.js'
-import { confirmTask } from './confirm-task.js'
-import { prepareTask } from './prepare-task.js'
-import { startTask } from './start-task.js'
+import type { RolloutActivities } from '../../../api/activities.ts'
+import type { TaskActivities } from '../../../api/tasks.ts'
+import type { World } from '../../../ports/connections.ts'
+import type { WithLimit } from '../../run/define-step.ts'
+import { awaitTask } from './await-task.ts'
+import { awaitVersions } from './await-versions.ts'
+import { confirmTask } from './confirm-task.ts'
+import { prepareTask } from './prepare-task.ts'
+import { startTask } from './start-task.ts'
 
 export function taskActivities(world: World): WithLimit<TaskActivities & Pick<RolloutActivities, 'startTask'>> {
   return {

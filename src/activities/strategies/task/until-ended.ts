@@ -1,9 +1,9 @@
-import { type FailureType, failure } from '../../../api/failures.js'
-import { PortError } from '../../../ports/errors.js'
-import { capabilityOf } from '../../../ports/machines.js'
-import type { TaskCall, TaskRun } from '../../../ports/tasks.js'
-import type { Step } from '../../run/define-step.js'
-import { waitFor } from '../../run/wait.js'
+import { type FailureType, failure } from '../../../api/failures.ts'
+import { PortError } from '../../../ports/errors.ts'
+import { capabilityOf } from '../../../ports/machines.ts'
+import type { TaskCall, TaskRun } from '../../../ports/tasks.ts'
+import type { Step } from '../../run/define-step.ts'
+import { waitFor } from '../../run/wait.ts'
 
 interface Awaited {
   readonly call: TaskCall

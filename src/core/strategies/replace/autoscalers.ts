@@ -1,9 +1,9 @@
-import { type Finding, refusal, warning } from '../../findings/finding.js'
-import { isOutOfDate, type Member } from '../../model/member.js'
-import type { PoolSpec } from '../../model/pool.js'
-import type { GroupRecord } from '../../model/record.js'
-import { isIncluded, type RolloutSpec } from '../../model/spec.js'
-import { surgeBounds } from './surge-bounds.js'
+import { type Finding, refusal, warning } from '../../findings/finding.ts'
+import { isOutOfDate, type Member } from '../../model/member.ts'
+import type { PoolSpec } from '../../model/pool.ts'
+import type { GroupRecord } from '../../model/record.ts'
+import { isIncluded, type RolloutSpec } from '../../model/spec.ts'
+import { surgeBounds } from './surge-bounds.ts'
 
 /** An autoscaler at the provider. It deletes the machines above its maximum, without a drain. */
 export interface Autoscaler {

@@ -1,6 +1,6 @@
-import { hasTraces } from '../../cluster/reach.js'
-import { mayBeTied } from '../../drain/ties.js'
-import { type Finding, refusal, warning } from '../../findings/finding.js'
+import { hasTraces } from '../../cluster/reach.ts'
+import { mayBeTied } from '../../drain/ties.ts'
+import { type Finding, refusal, warning } from '../../findings/finding.ts'
 import {
   emptyZones,
   type Spread,
@@ -8,16 +8,16 @@ import {
   type Zone,
   zonesAtRisk,
   zonesBeyondLimits,
-} from '../../groups/zone-spread.js'
-import { START_POSITION } from '../../model/batch.js'
-import type { Change } from '../../model/change.js'
-import type { NodeRecord } from '../../model/node.js'
-import { type PodRecord, podName } from '../../model/pods.js'
-import { isRolled, type RolloutSpec } from '../../model/spec.js'
-import type { Fleet } from '../../pools/budget.js'
-import { sayNames } from '../../text/lists.js'
-import { allowsNode } from '../../workloads/room.js'
-import { replacePoolNow } from './replace-pool.js'
+} from '../../groups/zone-spread.ts'
+import { START_POSITION } from '../../model/batch.ts'
+import type { Change } from '../../model/change.ts'
+import type { NodeRecord } from '../../model/node.ts'
+import { type PodRecord, podName } from '../../model/pods.ts'
+import { isRolled, type RolloutSpec } from '../../model/spec.ts'
+import type { Fleet } from '../../pools/budget.ts'
+import { sayNames } from '../../text/lists.ts'
+import { allowsNode } from '../../workloads/room.ts'
+import { replacePoolNow } from './replace-pool.ts'
 
 interface Facts extends Fleet {
   readonly changes: readonly Change[]

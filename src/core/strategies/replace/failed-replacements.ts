@@ -1,11 +1,11 @@
-import { reachedBy } from '../../cluster/reach.js'
-import type { Change } from '../../model/change.js'
-import { isBeingDeleted } from '../../model/machine.js'
-import type { Member } from '../../model/member.js'
-import type { ClusterRecord } from '../../model/record.js'
-import { protectedByRollout } from './group-record.js'
-import { isOld } from './replace-pool.js'
-import { needsVerification, surplusMachines } from './spares-to-verify.js'
+import { reachedBy } from '../../cluster/reach.ts'
+import type { Change } from '../../model/change.ts'
+import { isBeingDeleted } from '../../model/machine.ts'
+import type { Member } from '../../model/member.ts'
+import type { ClusterRecord } from '../../model/record.ts'
+import { protectedByRollout } from './group-record.ts'
+import { isOld } from './replace-pool.ts'
+import { needsVerification, surplusMachines } from './spares-to-verify.ts'
 
 /**
  * Returns the new machines of a failed change that were never verified, and run no Ready node. Each keeps the place of a node in

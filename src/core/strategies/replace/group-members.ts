@@ -1,11 +1,11 @@
-import { matchMachines, type PoolSelection } from '../../cluster/membership.js'
-import type { GoalFacts } from '../../goals/goal.js'
-import { needOf } from '../../goals/need.js'
-import { knownBehind } from '../../groups/bootstrap.js'
-import type { Machine } from '../../model/machine.js'
-import { type Member, nameOf } from '../../model/member.js'
-import type { NodeRecord } from '../../model/node.js'
-import { NO_SETTINGS } from '../../model/pool.js'
+import { matchMachines, type PoolSelection } from '../../cluster/membership.ts'
+import type { GoalFacts } from '../../goals/goal.ts'
+import { needOf } from '../../goals/need.ts'
+import { knownBehind } from '../../groups/bootstrap.ts'
+import type { Machine } from '../../model/machine.ts'
+import { type Member, nameOf } from '../../model/member.ts'
+import type { NodeRecord } from '../../model/node.ts'
+import { NO_SETTINGS } from '../../model/pool.ts'
 
 interface MachinesAndNodes {
   readonly machines: readonly Machine[]

@@ -1,5 +1,5 @@
-import type { Machine } from '../../model/machine.js'
-import type { CapacityWrite, GroupRecord } from '../../model/record.js'
+import type { Machine } from '../../model/machine.ts'
+import type { CapacityWrite, GroupRecord } from '../../model/record.ts'
 
 /** The state of a group of machines at the provider, such as an Azure scale set. */
 export interface GroupState {

@@ -1,7 +1,7 @@
-import type { CapacityWrite, GroupRecord } from '../../model/record.js'
-import { sayNames } from '../../text/lists.js'
-import { type GroupState, newGroupRecord } from './group-record.js'
-import type { Replacing } from './replace-pool.js'
+import type { CapacityWrite, GroupRecord } from '../../model/record.ts'
+import { sayNames } from '../../text/lists.ts'
+import { type GroupState, newGroupRecord } from './group-record.ts'
+import type { Replacing } from './replace-pool.ts'
 
 export type NextCapacity =
   | { readonly kind: 'wait'; readonly why: string }

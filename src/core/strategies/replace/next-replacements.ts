@@ -1,7 +1,7 @@
-import type { Member } from '../../model/member.js'
-import { LARGEST_BATCH } from '../../pools/budget.js'
-import type { Chosen } from '../strategy.js'
-import { isInService, type ReplacePool, roomToDrain } from './replace-pool.js'
+import type { Member } from '../../model/member.ts'
+import { LARGEST_BATCH } from '../../pools/budget.ts'
+import type { Chosen } from '../strategy.ts'
+import { isInService, type ReplacePool, roomToDrain } from './replace-pool.ts'
 
 /** Chooses the next old machines to replace, as many as the limits of the pool allow (VMSS-02, VMSS-03). */
 export function nextReplacements(pool: ReplacePool): Required<Chosen>[] {

@@ -1,8 +1,8 @@
-import type { SpareTurn } from '../../groups/new-node.js'
-import { isBeingDeleted } from '../../model/machine.js'
-import type { Member } from '../../model/member.js'
-import type { GroupRecord } from '../../model/record.js'
-import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
+import type { SpareTurn } from '../../groups/new-node.ts'
+import { isBeingDeleted } from '../../model/machine.ts'
+import type { Member } from '../../model/member.ts'
+import type { GroupRecord } from '../../model/record.ts'
+import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.ts'
 
 /** Returns the ids of the new machines of a group that are in service, and that no old node has taken. */
 export function openSpares(members: readonly Member[], record: GroupRecord | undefined, turn: SpareTurn): string[] {

@@ -1,10 +1,10 @@
-import { compareNames } from '../../cluster/order.js'
-import { awaitsTestPod } from '../../groups/untested-mark.js'
-import { isBeingDeleted } from '../../model/machine.js'
-import type { Member } from '../../model/member.js'
-import type { ClusterRecord } from '../../model/record.js'
-import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
-import { surplusOf } from './surplus.js'
+import { compareNames } from '../../cluster/order.ts'
+import { awaitsTestPod } from '../../groups/untested-mark.ts'
+import { isBeingDeleted } from '../../model/machine.ts'
+import type { Member } from '../../model/member.ts'
+import type { ClusterRecord } from '../../model/record.ts'
+import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.ts'
+import { surplusOf } from './surplus.ts'
 
 /**
  * Chooses the new machines that need their verification now. `counted` are those that were in service a moment ago:

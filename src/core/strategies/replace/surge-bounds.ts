@@ -1,9 +1,9 @@
-import { type PoolCounts, type Position, START_POSITION } from '../../model/batch.js'
-import type { Member } from '../../model/member.js'
-import type { PoolLimits, PoolSpec } from '../../model/pool.js'
-import type { Problem } from '../../model/problem.js'
-import { countOf, sayLimit } from '../../pools/budget.js'
-import { allowedByMinAvailable, minAvailableProblems } from '../../pools/min-available.js'
+import { type PoolCounts, type Position, START_POSITION } from '../../model/batch.ts'
+import type { Member } from '../../model/member.ts'
+import type { PoolLimits, PoolSpec } from '../../model/pool.ts'
+import type { Problem } from '../../model/problem.ts'
+import { countOf, sayLimit } from '../../pools/budget.ts'
+import { allowedByMinAvailable, minAvailableProblems } from '../../pools/min-available.ts'
 
 /** The limits of a pool while noderoll replaces its machines (VMSS-02). */
 export interface SurgeBounds {

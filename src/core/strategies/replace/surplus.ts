@@ -1,8 +1,8 @@
-import { compareNames } from '../../cluster/order.js'
-import { type Member, nameOf } from '../../model/member.js'
-import type { GroupRecord } from '../../model/record.js'
-import { sayNames } from '../../text/lists.js'
-import { isCordonedByNoderoll, isInService } from './replace-pool.js'
+import { compareNames } from '../../cluster/order.ts'
+import { type Member, nameOf } from '../../model/member.ts'
+import type { GroupRecord } from '../../model/record.ts'
+import { sayNames } from '../../text/lists.ts'
+import { isCordonedByNoderoll, isInService } from './replace-pool.ts'
 
 export interface Surplus {
   /** Surplus machines that noderoll may delete. The caller must first check that they run no pods (VMSS-06). */

@@ -1,8 +1,8 @@
-import type { AttachmentRecord, VolumeRecord } from '../../drain/volumes.js'
-import { type Member, nameOf } from '../../model/member.js'
-import type { Problem } from '../../model/problem.js'
-import { sayNames } from '../../text/lists.js'
-import { rulesOf } from '../rules.js'
+import type { AttachmentRecord, VolumeRecord } from '../../drain/volumes.ts'
+import { type Member, nameOf } from '../../model/member.ts'
+import type { Problem } from '../../model/problem.ts'
+import { sayNames } from '../../text/lists.ts'
+import { rulesOf } from '../rules.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
 

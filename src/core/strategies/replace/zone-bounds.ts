@@ -1,7 +1,7 @@
-import { safeSurge, spreadsOf } from '../../groups/zone-spread.js'
-import type { Position } from '../../model/batch.js'
-import type { Fleet } from '../../pools/budget.js'
-import type { SurgeBounds } from './surge-bounds.js'
+import { safeSurge, spreadsOf } from '../../groups/zone-spread.ts'
+import type { Position } from '../../model/batch.ts'
+import type { Fleet } from '../../pools/budget.ts'
+import type { SurgeBounds } from './surge-bounds.ts'
 
 /** Lowers the surge of a pool until its spares can leave no zone empty (VMSS-15). */
 export function withinZones(asked: SurgeBounds, fleet: Fleet, position: Position, pool: string): SurgeBounds {

@@ -1,9 +1,9 @@
-import { cannotLoseANode } from '../../cluster/quorum.js'
-import { TYPE_ORDER } from '../../model/machine.js'
-import { type ClusterNodes, type Member, nameOf } from '../../model/member.js'
-import type { NodeRecord } from '../../model/node.js'
-import { isIncluded, type RolloutSpec } from '../../model/spec.js'
-import type { ServiceVersion } from './version-skew.js'
+import { cannotLoseANode } from '../../cluster/quorum.ts'
+import { TYPE_ORDER } from '../../model/machine.ts'
+import { type ClusterNodes, type Member, nameOf } from '../../model/member.ts'
+import type { NodeRecord } from '../../model/node.ts'
+import { isIncluded, type RolloutSpec } from '../../model/spec.ts'
+import type { ServiceVersion } from './version-skew.ts'
 
 /**
  * Lists the versions of the whole cluster, also of the parts that this rollout does not change. If a host does not

@@ -1,5 +1,5 @@
-import type { MachineType } from '../../model/machine.js'
-import type { Clamp } from '../../pools/budget.js'
+import type { MachineType } from '../../model/machine.ts'
+import type { Clamp } from '../../pools/budget.ts'
 
 /** Ansible's `serial`: the size of each batch, as a number of hosts or a percentage of all hosts, such as `20%`. */
 export type Serial = readonly (number | string)[]

@@ -1,4 +1,4 @@
-import { minorOf } from '../../model/version.js'
+import { minorOf } from '../../model/version.ts'
 
 /** The version of a service on one host, and the version that it will have after the rollout. */
 export interface ServiceVersion {

@@ -1,10 +1,10 @@
-import { printableLine } from '../../../core/text/printable.js'
-import type { Deadline } from '../../../ports/deadline.js'
-import { PortError } from '../../../ports/errors.js'
-import type { Shell } from '../../../ports/shell.js'
-import type { Request, Response } from '../transport.js'
-import type { Endpoint } from './endpoints.js'
-import { FILE_OF } from './processes.js'
+import { printableLine } from '../../../core/text/printable.ts'
+import type { Deadline } from '../../../ports/deadline.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { Shell } from '../../../ports/shell.ts'
+import type { Request, Response } from '../transport.ts'
+import type { Endpoint } from './endpoints.ts'
+import { FILE_OF } from './processes.ts'
 
 const READ_MS = 5_000
 

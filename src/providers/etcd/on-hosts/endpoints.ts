@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net'
-import { isLoopback } from '../../../core/access/address.js'
-import { options } from '../../../core/text/command-options.js'
-import { optionOf, type ServerProcess } from './processes.js'
+import { isLoopback } from '../../../core/access/address.ts'
+import { options } from '../../../core/text/command-options.ts'
+import { optionOf, type ServerProcess } from './processes.ts'
 
 /** How a program on the same host reaches a server. Files have the paths at which the server sees them. */
 export interface Endpoint {

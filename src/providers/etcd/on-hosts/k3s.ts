@@ -1,4 +1,4 @@
-import { hostOf } from '../../../http/proxy-variables.js'
+import { hostOf } from '../../../http/proxy-variables.ts'
 
 /**
  * k3s runs etcd and the API server inside this one process, which hides its arguments. Its working folder is `server`

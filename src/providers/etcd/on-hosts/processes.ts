@@ -1,9 +1,9 @@
 import { parse } from 'yaml'
-import { options } from '../../../core/text/command-options.js'
-import type { Deadline } from '../../../ports/deadline.js'
-import { PortError } from '../../../ports/errors.js'
-import type { Shell } from '../../../ports/shell.js'
-import { K3S_SERVER, K3S_SETTINGS, k3sApiServerFlags } from './k3s.js'
+import { options } from '../../../core/text/command-options.ts'
+import type { Deadline } from '../../../ports/deadline.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { Shell } from '../../../ports/shell.ts'
+import { K3S_SERVER, K3S_SETTINGS, k3sApiServerFlags } from './k3s.ts'
 
 /** A running etcd or API server. */
 export interface ServerProcess {

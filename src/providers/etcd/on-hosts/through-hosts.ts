@@ -1,11 +1,11 @@
-import { sayNames } from '../../../core/text/lists.js'
-import { answerWithin, type Deadline, DeadlineError } from '../../../ports/deadline.js'
-import { PortError } from '../../../ports/errors.js'
-import type { Response, Server, Transport } from '../transport.js'
-import type { ControlHost, ControlHosts } from './control-hosts.js'
-import { curl } from './curl.js'
-import { apiServerEndpoint, etcdEndpoint, etcdPorts } from './endpoints.js'
-import { type HostReport, readHost } from './processes.js'
+import { sayNames } from '../../../core/text/lists.ts'
+import { answerWithin, type Deadline, DeadlineError } from '../../../ports/deadline.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { Response, Server, Transport } from '../transport.ts'
+import type { ControlHost, ControlHosts } from './control-hosts.ts'
+import { curl } from './curl.ts'
+import { apiServerEndpoint, etcdEndpoint, etcdPorts } from './endpoints.ts'
+import { type HostReport, readHost } from './processes.ts'
 
 /** Includes the login. A host that is off must not delay the check of the others for long. */
 const HOST_MS = 20_000

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { Permission } from '../../../core/access/permissions.js'
-import type { KubernetesApi } from './api.js'
-import { objectIn } from './objects.js'
+import type { Permission } from '../../../core/access/permissions.ts'
+import type { KubernetesApi } from './api.ts'
+import { objectIn } from './objects.ts'
 
 const API = 'authorization.k8s.io/v1'
 const REVIEW = z.object({ status: z.object({ allowed: z.boolean() }) })

@@ -1,7 +1,7 @@
-import { asForeign } from '../../../core/text/commands-in-text.js'
-import { ProxyError } from '../../../http/connector.js'
-import { PortError, type PortErrorKind } from '../../../ports/errors.js'
-import type { Answer } from './call.js'
+import { asForeign } from '../../../core/text/commands-in-text.ts'
+import { ProxyError } from '../../../http/connector.ts'
+import { PortError, type PortErrorKind } from '../../../ports/errors.ts'
+import type { Answer } from './call.ts'
 
 /** The reason why a request got no response. */
 export interface Failure {

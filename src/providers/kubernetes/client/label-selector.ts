@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { LabelSelector } from '../../../core/model/pods.js'
+import type { LabelSelector } from '../../../core/model/pods.ts'
 
 export const EXPRESSIONS = z
   .array(z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).nullish() }))

@@ -1,9 +1,9 @@
-import { unlessAborted } from '../../../ports/deadline.js'
-import { isFinal, PortError, portErrorKind } from '../../../ports/errors.js'
-import type { Kept } from '../../../ports/watching.js'
-import type { KubernetesApi } from './api.js'
-import { list, METADATA } from './objects.js'
-import { Watch, type WatchEvent, type Watched } from './watch.js'
+import { unlessAborted } from '../../../ports/deadline.ts'
+import { isFinal, PortError, portErrorKind } from '../../../ports/errors.ts'
+import type { Kept } from '../../../ports/watching.ts'
+import type { KubernetesApi } from './api.ts'
+import { list, METADATA } from './objects.ts'
+import { Watch, type WatchEvent, type Watched } from './watch.ts'
 
 /** Describes which objects a `Mirror` stores, and in which form. */
 export interface Mirrored<Wire, T> extends Watched {

@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { PortError } from '../../../ports/errors.js'
-import type { KubernetesApi } from './api.js'
-import type { Answer, Call } from './call.js'
-import { answerError, oneLine } from './errors.js'
+import { PortError } from '../../../ports/errors.ts'
+import type { KubernetesApi } from './api.ts'
+import type { Answer, Call } from './call.ts'
+import { answerError, oneLine } from './errors.ts'
 
 const PAGE = '500'
 /** How many times a list may start again from the first page, if the list expires on the API server. */

@@ -1,8 +1,8 @@
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import type { Dispatcher } from 'undici'
-import { type Answer, denyingWebhook, statusIn } from './call.js'
-import type { TimeLimit } from './time-limit.js'
+import { type Answer, denyingWebhook, statusIn } from './call.ts'
+import type { TimeLimit } from './time-limit.ts'
 
 type Response = Dispatcher.ResponseData
 

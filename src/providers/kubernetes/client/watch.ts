@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { z } from 'zod'
-import { isFinal } from '../../../ports/errors.js'
-import type { Watching } from '../../../ports/watching.js'
-import type { KubernetesApi } from './api.js'
-import { answerError } from './errors.js'
-import { METADATA } from './objects.js'
+import { isFinal } from '../../../ports/errors.ts'
+import type { Watching } from '../../../ports/watching.ts'
+import type { KubernetesApi } from './api.ts'
+import { answerError } from './errors.ts'
+import { METADATA } from './objects.ts'
 
 /** The collection to watch. `query` may contain a field selector that limits the watch to some objects. */
 export interface Watched {

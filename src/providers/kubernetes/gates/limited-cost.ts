@@ -1,7 +1,7 @@
 import type { ASTNode, Context } from '@marcbachmann/cel-js'
 import { RE2JS } from 're2js'
-import { PortError } from '../../../ports/errors.js'
-import { parseExpression, partsOf, patternOf } from '../../../spec/expression.js'
+import { PortError } from '../../../ports/errors.ts'
+import { parseExpression, partsOf, patternOf } from '../../../spec/expression.ts'
 
 /** For one object. Steps also bound the memory, and the time of each single operation. */
 const MOST_STEPS = 100_000

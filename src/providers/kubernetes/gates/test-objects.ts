@@ -1,9 +1,9 @@
 import { EvaluationError } from '@marcbachmann/cel-js'
-import { currentStatus } from '../../../core/steering/current-status.js'
-import type { ObjectResult } from '../../../core/steering/object-reading.js'
-import { PortError } from '../../../ports/errors.js'
-import { oneLine } from '../client/errors.js'
-import { withLimitedCost } from './limited-cost.js'
+import { currentStatus } from '../../../core/steering/current-status.ts'
+import type { ObjectResult } from '../../../core/steering/object-reading.ts'
+import { PortError } from '../../../ports/errors.ts'
+import { oneLine } from '../client/errors.ts'
+import { withLimitedCost } from './limited-cost.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,6 +1,6 @@
 // How a command logs in for its user. No spec can set it, and a standing worker never does.
 
-import type { Leniency } from './context-config.js'
+import type { Leniency } from './context-config.ts'
 
 export interface OwnLogin extends Leniency {
   /** As `--as` and `--as-group` of kubectl. */

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../../../core/model/node.js'
+import type { NodeRecord } from '../../../core/model/node.ts'
 
 /** Words that some tools report instead of the real boot id. */
 const HIDDEN = /^\W*(redacted|masked|removed|hidden|unknown|none|null|n\/a)\W*$/i

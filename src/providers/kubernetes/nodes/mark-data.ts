@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { MARK_KEYS } from '../../../core/marks/marks.js'
-import type { Marks } from '../../../core/model/marks.js'
-import { json } from '../records/record-data.js'
-import { OFFER } from './offer-data.js'
+import { MARK_KEYS } from '../../../core/marks/marks.ts'
+import type { Marks } from '../../../core/model/marks.ts'
+import { json } from '../records/record-data.ts'
+import { OFFER } from './offer-data.ts'
 
 /** Maximum length of an annotation that noderoll parses. Longer ones could exceed Temporal's payload limit. */
 const LONGEST_MARK = 8_192

@@ -1,5 +1,5 @@
-import type { NodeRecord } from '../../../core/model/node.js'
-import { withProvenBootId, withProvenBootIds } from './boot-ids.js'
+import type { NodeRecord } from '../../../core/model/node.ts'
+import { withProvenBootId, withProvenBootIds } from './boot-ids.ts'
 
 /** Stores the nodes of the cache. Old data that arrives late never replaces a newer version of a node. */
 export class NodeCacheContent {

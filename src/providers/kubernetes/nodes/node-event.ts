@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import type { NodeRecord } from '../../../core/model/node.js'
-import { printableLine } from '../../../core/text/printable.js'
-import type { Call } from '../client/call.js'
+import type { NodeRecord } from '../../../core/model/node.ts'
+import { printableLine } from '../../../core/text/printable.ts'
+import type { Call } from '../client/call.ts'
 
 /** Nodes have no namespace. The API server accepts events about such objects only in the namespace `default`. */
 const NAMESPACE = 'default'

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../../../core/model/node.js'
+import type { NodeRecord } from '../../../core/model/node.ts'
 
 type Values = Readonly<Record<string, string>>
 

@@ -1,9 +1,9 @@
-import { AVOID_TAINT, isAvoidTaint } from '../../../core/marks/avoid.js'
-import type { NodeChange } from '../../../core/model/node.js'
-import { PortError } from '../../../ports/errors.js'
-import type { KubernetesApi } from '../client/api.js'
-import { get, objectIn } from '../client/objects.js'
-import { NODE, type WireNode } from './node-record.js'
+import { AVOID_TAINT, isAvoidTaint } from '../../../core/marks/avoid.ts'
+import type { NodeChange } from '../../../core/model/node.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { get, objectIn } from '../client/objects.ts'
+import { NODE, type WireNode } from './node-record.ts'
 
 export function nodePath(name: string): string {
   return `/api/v1/nodes/${encodeURIComponent(name)}`

@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import type { NodeRecord } from '../../../core/model/node.js'
-import { LEAD_SECONDS, MOST_NOTICES, NOTICE_CONDITION, NOTICE_MARK, NOTICE_WORD } from '../../../core/model/notice.js'
-import { sayAnnounced } from '../../../core/notices/notice-state.js'
-import { json } from '../records/record-data.js'
-import { RESOURCES } from './offer-data.js'
+import type { NodeRecord } from '../../../core/model/node.ts'
+import { LEAD_SECONDS, MOST_NOTICES, NOTICE_CONDITION, NOTICE_MARK, NOTICE_WORD } from '../../../core/model/notice.ts'
+import { sayAnnounced } from '../../../core/notices/notice-state.ts'
+import { json } from '../records/record-data.ts'
+import { RESOURCES } from './offer-data.ts'
 
 const NAMED = z.object({ id: z.string().regex(NOTICE_WORD), type: z.string().regex(NOTICE_WORD) })
 const NOTICE = NAMED.extend({

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { POD_CHECKS } from '../../../core/model/test-pod.js'
+import { POD_CHECKS } from '../../../core/model/test-pod.ts'
 
 const TEXT = z.string()
 const SIZE = z.object({ cpu: z.number().nullable(), memoryMiB: z.number().nullable() })

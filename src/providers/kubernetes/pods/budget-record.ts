@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import type { BudgetRecord } from '../../../core/model/pods.js'
-import { asForeign } from '../../../core/text/commands-in-text.js'
-import { labelSelector, SELECTOR } from '../client/label-selector.js'
-import { METADATA, understood } from '../client/objects.js'
-import { ownerRecord } from './owner-record.js'
+import type { BudgetRecord } from '../../../core/model/pods.ts'
+import { asForeign } from '../../../core/text/commands-in-text.ts'
+import { labelSelector, SELECTOR } from '../client/label-selector.ts'
+import { METADATA, understood } from '../client/objects.ts'
+import { ownerRecord } from './owner-record.ts'
 
 const COUNT = z.number().nullish()
 const OWNER = z.object({ apiVersion: z.string(), kind: z.string(), name: z.string() })

@@ -1,8 +1,8 @@
-import type { BudgetRecord } from '../../../core/model/pods.js'
-import { portErrorKind } from '../../../ports/errors.js'
-import type { KubernetesApi } from '../client/api.js'
-import { list } from '../client/objects.js'
-import { readBudget } from './budget-record.js'
+import type { BudgetRecord } from '../../../core/model/pods.ts'
+import { portErrorKind } from '../../../ports/errors.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { list } from '../client/objects.ts'
+import { readBudget } from './budget-record.ts'
 
 /** Lists the PodDisruptionBudgets of a namespace, or of all namespaces if `namespace` is null. */
 export async function listBudgets(

@@ -1,8 +1,8 @@
-import type { PodFailure } from '../../../core/model/applications.js'
-import type { KubernetesAccess } from '../../../core/model/spec.js'
-import { PortError } from '../../../ports/errors.js'
-import { KubernetesApi } from '../client/api.js'
-import type { Answer } from '../client/call.js'
+import type { PodFailure } from '../../../core/model/applications.ts'
+import type { KubernetesAccess } from '../../../core/model/spec.ts'
+import { PortError } from '../../../ports/errors.ts'
+import { KubernetesApi } from '../client/api.ts'
+import type { Answer } from '../client/call.ts'
 
 const END = { tailLines: '30', limitBytes: '65536' }
 

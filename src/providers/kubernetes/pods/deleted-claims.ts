@@ -1,11 +1,11 @@
 import { z } from 'zod'
-import type { DeletedClaim } from '../../../core/drain/volumes.js'
-import { podName } from '../../../core/model/pods.js'
-import { PortError } from '../../../ports/errors.js'
-import { inParallel } from '../../../ports/in-parallel.js'
-import type { KubernetesApi } from '../client/api.js'
-import { objectPath } from '../client/call.js'
-import { find, list, METADATA, understood } from '../client/objects.js'
+import type { DeletedClaim } from '../../../core/drain/volumes.ts'
+import { podName } from '../../../core/model/pods.ts'
+import { PortError } from '../../../ports/errors.ts'
+import { inParallel } from '../../../ports/in-parallel.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { objectPath } from '../client/call.ts'
+import { find, list, METADATA, understood } from '../client/objects.ts'
 
 const TEXT = z.string().nullish()
 const CLAIM = z.object({

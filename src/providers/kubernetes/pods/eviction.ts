@@ -1,8 +1,8 @@
-import { type PodRecord, podName } from '../../../core/model/pods.js'
-import type { DeletionAnswer, EvictionAnswer } from '../../../ports/cluster.js'
-import type { KubernetesApi } from '../client/api.js'
-import { type Answer, denyingWebhook, objectPath } from '../client/call.js'
-import { answerError, oneLine } from '../client/errors.js'
+import { type PodRecord, podName } from '../../../core/model/pods.ts'
+import type { DeletionAnswer, EvictionAnswer } from '../../../ports/cluster.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { type Answer, denyingWebhook, objectPath } from '../client/call.ts'
+import { answerError, oneLine } from '../client/errors.ts'
 
 /** Seconds until noderoll repeats an eviction if the API server sends no retry time. */
 const LATER_SECONDS = 1

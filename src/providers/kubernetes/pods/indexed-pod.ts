@@ -1,9 +1,9 @@
-import { MIRROR, type PodRecord } from '../../../core/model/pods.js'
-import type { WorkloadId } from '../../../core/model/workload-state.js'
-import { isServing } from '../../../core/workloads/pod-health.js'
-import { workloadOf } from '../../../core/workloads/workload.js'
-import { type Stamps, stampsOf } from './node-clock.js'
-import { podRecord, readPod, type WirePod } from './pod-record.js'
+import { MIRROR, type PodRecord } from '../../../core/model/pods.ts'
+import type { WorkloadId } from '../../../core/model/workload-state.ts'
+import { isServing } from '../../../core/workloads/pod-health.ts'
+import { workloadOf } from '../../../core/workloads/workload.ts'
+import { type Stamps, stampsOf } from './node-clock.ts'
+import { podRecord, readPod, type WirePod } from './pod-record.ts'
 
 /** A pod in the cache. */
 export interface IndexedPod extends Stamps {

@@ -1,6 +1,6 @@
 // A kubelet writes the times in a pod's status by its own clock, which can be wrong after a boot.
-import { MIRROR } from '../../../core/model/pods.js'
-import type { WirePod } from './pod-record.js'
+import { MIRROR } from '../../../core/model/pods.ts'
+import type { WirePod } from './pod-record.ts'
 
 /** Times have whole seconds, and a report needs a moment. A smaller difference is no wrong clock. */
 const TOLERANCE_MS = 3_000

@@ -1,5 +1,5 @@
-import type { PodRecord } from '../../../core/model/pods.js'
-import { asForeign } from '../../../core/text/commands-in-text.js'
+import type { PodRecord } from '../../../core/model/pods.ts'
+import { asForeign } from '../../../core/text/commands-in-text.ts'
 
 type Owner = NonNullable<PodRecord['controller']>
 

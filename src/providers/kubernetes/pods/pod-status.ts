@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Crash, PodRecord } from '../../../core/model/pods.js'
-import { oneLine } from '../client/errors.js'
+import type { Crash, PodRecord } from '../../../core/model/pods.ts'
+import { oneLine } from '../client/errors.ts'
 
 const TEXT = z.string().nullish()
 const CAUSE = z.object({ reason: TEXT, message: TEXT })

@@ -1,4 +1,4 @@
-import type { PodRecord } from '../../../core/model/pods.js'
+import type { PodRecord } from '../../../core/model/pods.ts'
 
 /** The age of the pod at its stop, in seconds. A time would depend on the worker's clock. */
 const STOPPED_AT_AGE = 'noderoll.io/stopped-at-age'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { QuotaRoom } from '../../../core/forecast/successor-room.js'
-import { METADATA, understood } from '../client/objects.js'
-import { quantity } from '../nodes/node-record.js'
+import type { QuotaRoom } from '../../../core/forecast/successor-room.ts'
+import { METADATA, understood } from '../client/objects.ts'
+import { quantity } from '../nodes/node-record.ts'
 
 const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
 const QUOTA = z.object({

@@ -1,5 +1,5 @@
-import { type JobRun, runOf } from '../../../core/drain/job-runs.js'
-import type { PodRecord } from '../../../core/model/pods.js'
+import { type JobRun, runOf } from '../../../core/drain/job-runs.ts'
+import type { PodRecord } from '../../../core/model/pods.ts'
 
 /** A soak reads the log several times a minute. */
 const KEPT_MS = 600_000

@@ -1,4 +1,4 @@
-import type { PodRecord } from '../../../core/model/pods.js'
+import type { PodRecord } from '../../../core/model/pods.ts'
 
 /**
  * Makes a new record use the labels, tolerations and other objects of `neighbor` where they are equal. The pods of a

@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { type PodRecord, podName } from '../../../core/model/pods.js'
-import type { Deadline } from '../../../ports/deadline.js'
-import type { KubernetesApi } from '../client/api.js'
-import { oneLine } from '../client/errors.js'
-import { list } from '../client/objects.js'
+import { type PodRecord, podName } from '../../../core/model/pods.ts'
+import type { Deadline } from '../../../ports/deadline.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { oneLine } from '../client/errors.ts'
+import { list } from '../client/objects.ts'
 
 const TEXT = z.string().nullish()
 const EVENT = z.object({ reason: TEXT, message: TEXT, lastTimestamp: TEXT })

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { type AttachmentRecord, servesManyNodes, type VolumeRecord } from '../../../core/drain/volumes.js'
-import { EXPRESSIONS, labelSelector } from '../client/label-selector.js'
-import { METADATA, understood } from '../client/objects.js'
+import { type AttachmentRecord, servesManyNodes, type VolumeRecord } from '../../../core/drain/volumes.ts'
+import { EXPRESSIONS, labelSelector } from '../client/label-selector.ts'
+import { METADATA, understood } from '../client/objects.ts'
 
 const ATTACHMENT = z.object({
   metadata: METADATA,

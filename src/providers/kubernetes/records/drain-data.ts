@@ -1,10 +1,10 @@
 // The drains have a record of their own, in the key `drain` of the ConfigMap.
 
 import { z } from 'zod'
-import type { DrainAccount } from '../../../core/model/node-drain.js'
-import { type ClusterRecord, EMPTY_RECORD } from '../../../core/model/record.js'
-import { PortError } from '../../../ports/errors.js'
-import { type Data, dataOf, json, recordOf, VERSION } from './record-data.js'
+import type { DrainAccount } from '../../../core/model/node-drain.ts'
+import { type ClusterRecord, EMPTY_RECORD } from '../../../core/model/record.ts'
+import { PortError } from '../../../ports/errors.ts'
+import { type Data, dataOf, json, recordOf, VERSION } from './record-data.ts'
 
 const TEXTS = z.array(z.string())
 const NODES = z.object({ count: z.number(), names: TEXTS })

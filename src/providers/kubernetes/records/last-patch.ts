@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { KubernetesApi } from '../client/api.js'
-import { objectPath } from '../client/call.js'
-import { find, objectIn } from '../client/objects.js'
-import { STORED_METADATA } from './stored-object.js'
+import type { KubernetesApi } from '../client/api.ts'
+import { objectPath } from '../client/call.ts'
+import { find, objectIn } from '../client/objects.ts'
+import { STORED_METADATA } from './stored-object.ts'
 
 const NAME = 'noderoll-last-patch'
 const VERSION = 'coordination.k8s.io/v1'

@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { SignOfLife } from '../../../core/cluster/lock.js'
-import { printableLine } from '../../../core/text/printable.js'
-import type { LeaseRecord } from '../../../ports/records.js'
-import { type Kind, STORED_METADATA } from './stored-object.js'
+import type { SignOfLife } from '../../../core/cluster/lock.ts'
+import { printableLine } from '../../../core/text/printable.ts'
+import type { LeaseRecord } from '../../../ports/records.ts'
+import { type Kind, STORED_METADATA } from './stored-object.ts'
 
 const OWNER_KEY = 'noderoll.io/owner'
 const TAKEOVERS_KEY = 'noderoll.io/takeovers'

@@ -1,12 +1,12 @@
 import { z } from 'zod'
-import type { ClusterRecord } from '../../../core/model/record.js'
-import type { Records } from '../../../ports/records.js'
-import type { KubernetesApi } from '../client/api.js'
-import { dataOfDrains, drainRecordOf } from './drain-data.js'
-import { writeLastPatch } from './last-patch.js'
-import { LEASE } from './lease.js'
-import { type Data, dataOf, recordOf } from './record-data.js'
-import { type Kind, STORED_METADATA, StoredObject } from './stored-object.js'
+import type { ClusterRecord } from '../../../core/model/record.ts'
+import type { Records } from '../../../ports/records.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { dataOfDrains, drainRecordOf } from './drain-data.ts'
+import { writeLastPatch } from './last-patch.ts'
+import { LEASE } from './lease.ts'
+import { type Data, dataOf, recordOf } from './record-data.ts'
+import { type Kind, STORED_METADATA, StoredObject } from './stored-object.ts'
 
 const CONFIG_MAP: Kind<{ data?: Data | null | undefined }, ClusterRecord> = {
   apiVersion: 'v1',

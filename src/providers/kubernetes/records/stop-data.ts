@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import type { Remedy } from '../../../core/findings/remedy.js'
-import type { Applications } from '../../../core/model/applications.js'
-import type { StoredStop } from '../../../core/model/last-stop.js'
+import type { Remedy } from '../../../core/findings/remedy.ts'
+import type { Applications } from '../../../core/model/applications.ts'
+import type { StoredStop } from '../../../core/model/last-stop.ts'
 
 const TEXTS = z.array(z.string())
 const KIND = z.enum(['settings', 'reboot', 'replace', 'task', 'drain'])

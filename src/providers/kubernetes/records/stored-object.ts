@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { PortError } from '../../../ports/errors.js'
-import type { Versioned } from '../../../ports/records.js'
-import type { KubernetesApi } from '../client/api.js'
-import { isForbiddenByRules } from '../client/errors.js'
-import { find, METADATA, objectIn } from '../client/objects.js'
+import { PortError } from '../../../ports/errors.ts'
+import type { Versioned } from '../../../ports/records.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { isForbiddenByRules } from '../client/errors.ts'
+import { find, METADATA, objectIn } from '../client/objects.ts'
 
 /** Schemas of stored objects must keep unknown fields, so that a write does not delete fields of other clients. */
 export const STORED_METADATA = METADATA.loose().extend({ resourceVersion: z.string().min(1) })

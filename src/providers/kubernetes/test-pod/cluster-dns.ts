@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import type { ClusterDns } from '../../../core/model/test-pod.js'
-import { unlessForbidden } from '../../../ports/errors.js'
-import type { KubernetesApi } from '../client/api.js'
-import { selectorText } from '../client/label-selector.js'
-import { list, METADATA, understood } from '../client/objects.js'
+import type { ClusterDns } from '../../../core/model/test-pod.ts'
+import { unlessForbidden } from '../../../ports/errors.ts'
+import type { KubernetesApi } from '../client/api.ts'
+import { selectorText } from '../client/label-selector.ts'
+import { list, METADATA, understood } from '../client/objects.ts'
 
 const TEXT = z.string().nullish()
 const ADDRESS = z.union([z.ipv4(), z.ipv6()]).optional().catch(undefined)

@@ -1,7 +1,7 @@
 import { z } from 'zod'
-import { POD_CHECKS, type TestPodState } from '../../../core/model/test-pod.js'
-import { oneLine } from '../client/errors.js'
-import { CONTAINER } from './manifest.js'
+import { POD_CHECKS, type TestPodState } from '../../../core/model/test-pod.ts'
+import { oneLine } from '../client/errors.ts'
+import { CONTAINER } from './manifest.ts'
 
 const TEXT = z.string().nullish()
 const CAUSE = z.object({ reason: TEXT, message: TEXT }).nullish()

@@ -1,11 +1,11 @@
 import { readdir, realpath } from 'node:fs/promises'
 import { dirname, extname, join, relative, sep } from 'node:path'
-import { PortError } from '../../../ports/errors.js'
-import { understand, unreadable } from '../configuration.js'
-import { Groups, type VarsFolders } from './groups.js'
-import { addIni } from './ini.js'
-import { FIELD, type Reading } from './reading.js'
-import { addYaml, valuesIn } from './yaml.js'
+import { PortError } from '../../../ports/errors.ts'
+import { understand, unreadable } from '../configuration.ts'
+import { Groups, type VarsFolders } from './groups.ts'
+import { addIni } from './ini.ts'
+import { FIELD, type Reading } from './reading.ts'
+import { addYaml, valuesIn } from './yaml.ts'
 
 const VARS_FOLDERS = ['group_vars', 'host_vars']
 /** In the order in which Ansible looks for the variables of a group or a host. */

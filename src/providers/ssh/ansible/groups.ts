@@ -1,5 +1,5 @@
-import { hostsOfPattern } from './host-pattern.js'
-import { MOST } from './limits.js'
+import { hostsOfPattern } from './host-pattern.ts'
+import { MOST } from './limits.ts'
 
 /** Variables as the inventory contains them. An integer is a `bigint`, so that 1 and 1.0 stay different. */
 export type Values = Readonly<Record<string, unknown>>

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import { MOST } from './limits.js'
+import { MOST } from './limits.ts'
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 

@@ -1,4 +1,4 @@
-import type { Groups } from './groups.js'
+import type { Groups } from './groups.ts'
 
 /** Reads an inventory like Ansible's plugin `ini`. Throws an error with the line of the first mistake. */
 export function addIni(groups: Groups, text: string): void {

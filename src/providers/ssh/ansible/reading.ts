@@ -1,9 +1,9 @@
 import { type Stats, statSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
-import { PortError } from '../../../ports/errors.js'
-import { readText, unreadable } from '../configuration.js'
-import { looksLikeJson } from './json.js'
-import { MIB, MOST } from './limits.js'
+import { PortError } from '../../../ports/errors.ts'
+import { readText, unreadable } from '../configuration.ts'
+import { looksLikeJson } from './json.ts'
+import { MIB, MOST } from './limits.ts'
 
 export const FIELD = 'machines.inventory'
 /** Some file systems store times so coarsely. Within this time, a second edit can leave no trace. */

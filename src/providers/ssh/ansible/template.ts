@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
-import { PortError } from '../../../ports/errors.js'
-import type { Values } from './groups.js'
-import { MIB, MOST } from './limits.js'
+import { PortError } from '../../../ports/errors.ts'
+import type { Values } from './groups.ts'
+import { MIB, MOST } from './limits.ts'
 
 export interface TemplateHost {
   readonly name: string

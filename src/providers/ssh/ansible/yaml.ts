@@ -1,9 +1,9 @@
 import type { ScalarTag } from 'yaml'
 import { z } from 'zod'
-import { parseYaml } from '../configuration.js'
-import type { Groups, Values } from './groups.js'
-import { parseJson } from './json.js'
-import { MIB, MOST } from './limits.js'
+import { parseYaml } from '../configuration.ts'
+import type { Groups, Values } from './groups.ts'
+import { parseJson } from './json.ts'
+import { MIB, MOST } from './limits.ts'
 
 function plain(type: string, test: RegExp, resolve: (text: string) => unknown): ScalarTag {
   return { tag: `tag:yaml.org,2002:${type}`, default: true, test, resolve }

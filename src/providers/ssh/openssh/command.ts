@@ -1,8 +1,8 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
-import { type Deadline, unlessAborted } from '../../../ports/deadline.js'
-import { quoted } from '../shell.js'
-import type { Connection } from './connection.js'
+import { type Deadline, unlessAborted } from '../../../ports/deadline.ts'
+import { quoted } from '../shell.ts'
+import type { Connection } from './connection.ts'
 
 /**
  * Maximum characters of a command's output. Of the error output, noderoll keeps the last characters, because they

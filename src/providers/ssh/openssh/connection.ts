@@ -4,12 +4,12 @@ import type { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
-import { PortError } from '../../../ports/errors.js'
-import { type Address, mustBePlain } from '../address.js'
-import type { SshKeys } from '../environment.js'
-import { type Login, loginFor } from './login.js'
-import { faultIn, loginError } from './login-errors.js'
-import { asArguments, type Options } from './program.js'
+import { PortError } from '../../../ports/errors.ts'
+import { type Address, mustBePlain } from '../address.ts'
+import type { SshKeys } from '../environment.ts'
+import { type Login, loginFor } from './login.ts'
+import { faultIn, loginError } from './login-errors.ts'
+import { asArguments, type Options } from './program.ts'
 
 /** Includes the time in which a user confirms the use of a key. */
 const LOGIN_MS = 60_000

@@ -1,8 +1,8 @@
 import { readFile, stat, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { inShell } from '../../../core/text/shell-word.js'
-import type { SshFile } from '../environment.js'
-import { ask } from './program.js'
+import { inShell } from '../../../core/text/shell-word.ts'
+import type { SshFile } from '../environment.ts'
+import { ask } from './program.ts'
 
 /**
  * Returns the path of the key, or of a copy in `folder`. `ssh` refuses a key that others may read, or that has other

@@ -1,7 +1,7 @@
-import { printableLine } from '../../../core/text/printable.js'
-import { inShell } from '../../../core/text/shell-word.js'
-import { PortError } from '../../../ports/errors.js'
-import type { Login } from './login.js'
+import { printableLine } from '../../../core/text/printable.ts'
+import { inShell } from '../../../core/text/shell-word.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { Login } from './login.ts'
 
 /** What `ssh` prints for each fault. The first match applies. */
 const FAULTS = [

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { PortError } from '../../../ports/errors.js'
-import { type Address, isHostName } from '../address.js'
-import type { SshFile, SshKeys } from '../environment.js'
-import { cleaned, conversionOf, usableKey } from './key-file.js'
-import { asArguments, ask, asPath, type Options } from './program.js'
+import { PortError } from '../../../ports/errors.ts'
+import { type Address, isHostName } from '../address.ts'
+import type { SshFile, SshKeys } from '../environment.ts'
+import { cleaned, conversionOf, usableKey } from './key-file.ts'
+import { asArguments, ask, asPath, type Options } from './program.ts'
 
 const CONNECT_SECONDS = 10
 /** No entry in a user's configuration is meant for this name (RFC 6761). */

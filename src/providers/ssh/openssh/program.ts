@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
-import { printableLine } from '../../../core/text/printable.js'
-import { PortError } from '../../../ports/errors.js'
+import { printableLine } from '../../../core/text/printable.ts'
+import { PortError } from '../../../ports/errors.ts'
 
 const LIMIT_MS = 30_000
 

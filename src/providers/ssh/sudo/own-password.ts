@@ -1,4 +1,4 @@
-import { SudoPassword } from './password.js'
+import { SudoPassword } from './password.ts'
 
 /** One for the whole process, as its environment is. But child processes would inherit a variable of the environment. */
 let own: SudoPassword | null = null

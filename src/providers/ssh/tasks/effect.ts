@@ -1,5 +1,5 @@
-import { type Effect, packagesBetween } from '../../../core/tasks/effect.js'
-import { printableLine } from '../../../core/text/printable.js'
+import { type Effect, packagesBetween } from '../../../core/tasks/effect.ts'
+import { printableLine } from '../../../core/text/printable.ts'
 
 const MOST_LINES = 10_000
 const MOST_WAYS_BACK = 2

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, realpath, stat } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Task } from '../../../core/model/task.js'
-import { PortError } from '../../../ports/errors.js'
-import type { TaskFolder } from '../../../ports/tasks.js'
+import type { Task } from '../../../core/model/task.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { TaskFolder } from '../../../ports/tasks.ts'
 
 const RECIPES = fileURLToPath(new URL('../../../../recipes', import.meta.url))
 const MOST_MIB = 10

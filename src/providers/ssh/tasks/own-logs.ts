@@ -1,4 +1,4 @@
-import type { Deadline } from '../../../ports/deadline.js'
+import type { Deadline } from '../../../ports/deadline.ts'
 
 /** The output of a program that has not succeeded. */
 export interface HostLog {

@@ -1,5 +1,5 @@
-import { BUSY } from '../host-scripts.js'
-import { NOTE_BEFORE, READ_EFFECT } from './effect.js'
+import { BUSY } from '../host-scripts.ts'
+import { NOTE_BEFORE, READ_EFFECT } from './effect.ts'
 
 /**
  * Each task has a folder here, which only root can read:

@@ -5,8 +5,8 @@ import {
   isListed,
   type Reference,
   referencesIn,
-} from '../../../../src/core/access/access.js'
-import type { Target } from '../../../../src/core/model/spec.js'
+} from '../../../../src/core/access/access.ts'
+import type { Target } from '../../../../src/core/model/spec.ts'
 
 const SUBSCRIPTION = '1b0a9c8e-0000-4000-8000-00000000000A'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isPlainAddress, isSameAddress } from '../../../../src/core/access/address.js'
+import { isPlainAddress, isSameAddress } from '../../../../src/core/access/address.ts'
 
 describe('the check for an address with only a scheme, host and port', () => {
   it.each(['https://10.0.0.5:2379', 'https://10.0.0.5:2379/', 'http://etcd-1.example.org', 'https://[fd00::1]:2379'])(

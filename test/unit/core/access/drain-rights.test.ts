@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { drainPermissions, type Permission } from '../../../../src/core/access/permissions.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { drainRightsRefusals } from '../../../../src/ports/drain-rights.js'
-import { deadline } from '../../../support/deadline.js'
+import { drainPermissions, type Permission } from '../../../../src/core/access/permissions.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import { drainRightsRefusals } from '../../../../src/ports/drain-rights.ts'
+import { deadline } from '../../../support/deadline.ts'
 
 const say = ({ verb, group, resource, subresource, name = '' }: Permission): string =>
   `${verb} ${group} ${resource}${subresource ? `/${subresource}` : ''} ${name}`

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { fitsAfter, pack } from '../../../../src/core/capacity/packing.js'
-import { sureOfRoom } from '../../../../src/core/capacity/sure-room.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { roomOn } from '../../../../src/core/workloads/room.js'
-import { aNode, aPod } from '../../../support/builders.js'
-import { withoutPauses } from '../../../support/without-pauses.js'
+import { fitsAfter, pack } from '../../../../src/core/capacity/packing.ts'
+import { sureOfRoom } from '../../../../src/core/capacity/sure-room.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { roomOn } from '../../../../src/core/workloads/room.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
+import { withoutPauses } from '../../../support/without-pauses.ts'
 
 type Size = [cpu: number, gib: number]
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import type { CapacityFacts } from '../../../../src/core/capacity/packing.js'
-import { allocatableAfter, type NamedSize, type Resize } from '../../../../src/core/capacity/resize.js'
-import { blockingShortage, shortageFindings, undoShortageWarnings } from '../../../../src/core/capacity/shortage.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aNode, anAttempt, aPod, someMarks } from '../../../support/builders.js'
-import { withoutPauses } from '../../../support/without-pauses.js'
+import type { CapacityFacts } from '../../../../src/core/capacity/packing.ts'
+import { allocatableAfter, type NamedSize, type Resize } from '../../../../src/core/capacity/resize.ts'
+import { blockingShortage, shortageFindings, undoShortageWarnings } from '../../../../src/core/capacity/shortage.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aNode, anAttempt, aPod, someMarks } from '../../../support/builders.ts'
+import { withoutPauses } from '../../../support/without-pauses.ts'
 
 const size = (gib: number): NamedSize => ({ offering: `${gib}gib`, cpu: 4, memoryMiB: gib * 1024 })
 const node = (name: string, more: Partial<NodeRecord> = {}): NodeRecord => aNode(name, { ...size(16), ...more })

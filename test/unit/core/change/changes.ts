@@ -1,4 +1,4 @@
-import type { Seen } from '../../../../src/core/change/verdict.js'
+import type { Seen } from '../../../../src/core/change/verdict.ts'
 import {
   type Acceptance,
   type Accepted,
@@ -8,23 +8,23 @@ import {
   newChange,
   type OwedHook,
   type StoredStage,
-} from '../../../../src/core/model/change.js'
-import type { Gate } from '../../../../src/core/model/gate.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { VerifiedOffer } from '../../../../src/core/model/offer.js'
-import type { SettingsChange } from '../../../../src/core/model/pool.js'
-import type { ClusterRecord } from '../../../../src/core/model/record.js'
+} from '../../../../src/core/model/change.ts'
+import type { Gate } from '../../../../src/core/model/gate.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { VerifiedOffer } from '../../../../src/core/model/offer.ts'
+import type { SettingsChange } from '../../../../src/core/model/pool.ts'
+import type { ClusterRecord } from '../../../../src/core/model/record.ts'
 import {
   type Hooks,
   NO_STEERING,
   type Stage,
   type SteeringPolicy,
   type Window,
-} from '../../../../src/core/model/steering-policy.js'
-import type { Approval, PassedSoak } from '../../../../src/core/model/steering-state.js'
-import type { Disturbed } from '../../../../src/core/model/workload-state.js'
-import { ACTED, aPool, aRecord, aWorker, inGroup, LARGE, someSettings, withNeed } from '../../../support/builders.js'
-import { Attempts, FAILURE, HOLDER, NOW } from './attempts.js'
+} from '../../../../src/core/model/steering-policy.ts'
+import type { Approval, PassedSoak } from '../../../../src/core/model/steering-state.ts'
+import type { Disturbed } from '../../../../src/core/model/workload-state.ts'
+import { ACTED, aPool, aRecord, aWorker, inGroup, LARGE, someSettings, withNeed } from '../../../support/builders.ts'
+import { Attempts, FAILURE, HOLDER, NOW } from './attempts.ts'
 
 /** The key of a machine is its id, such as `id-w-1`. */
 export const W1 = 'id-w-1'

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { grouped, settingsLost } from '../../../../src/core/change/earlier-settings.js'
-import { newChange } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.js'
-import { aRecord, someSettings } from '../../../support/builders.js'
+import { grouped, settingsLost } from '../../../../src/core/change/earlier-settings.ts'
+import { newChange } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.ts'
+import { aRecord, someSettings } from '../../../support/builders.ts'
 
 const WAS = { offering: 'small', rootDiskGiB: 50, affinityGroups: ['a', 'b'] }
 

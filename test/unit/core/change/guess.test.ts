@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { guessedChange, withGuessContained, withWaysBack } from '../../../../src/core/change/guess.js'
-import { type Change, newChange } from '../../../../src/core/model/change.js'
-import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import { aRecord, aWorker, inGroup, LARGE, someSettings } from '../../../support/builders.js'
-import { Attempts, FAILURE, HOLDER } from './attempts.js'
+import { guessedChange, withGuessContained, withWaysBack } from '../../../../src/core/change/guess.ts'
+import { type Change, newChange } from '../../../../src/core/model/change.ts'
+import type { PoolSettings } from '../../../../src/core/model/pool.ts'
+import { aRecord, aWorker, inGroup, LARGE, someSettings } from '../../../support/builders.ts'
+import { Attempts, FAILURE, HOLDER } from './attempts.ts'
 import {
   type Fields,
   failed,
@@ -19,7 +19,7 @@ import {
   W2,
   W3,
   WEB,
-} from './changes.js'
+} from './changes.ts'
 
 const [OPENED, STORED] = ['2026-01-01T00:00:00.000Z', '2026-01-01T00:00:01.000Z']
 const sized = (offering: string) => someSettings({ offerings: [offering] })

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { inheritanceOf } from '../../../../src/core/change/inheritance.js'
-import { NO_CHANGE } from '../../../../src/core/change/known-change.js'
-import { inheritedRules, mixedRuleRefusals, overStored } from '../../../../src/core/change/rules.js'
-import { besideOtherChanges, withChanges } from '../../../../src/core/change/selection.js'
-import type { Gate } from '../../../../src/core/model/gate.js'
-import type { JobSpec } from '../../../../src/core/model/spec.js'
-import { NO_STEERING, type SteeringPolicy } from '../../../../src/core/model/steering-policy.js'
-import { aRecord, inGroup } from '../../../support/builders.js'
-import { HOLDER, specOf } from './attempts.js'
+import { inheritanceOf } from '../../../../src/core/change/inheritance.ts'
+import { NO_CHANGE } from '../../../../src/core/change/known-change.ts'
+import { inheritedRules, mixedRuleRefusals, overStored } from '../../../../src/core/change/rules.ts'
+import { besideOtherChanges, withChanges } from '../../../../src/core/change/selection.ts'
+import type { Gate } from '../../../../src/core/model/gate.ts'
+import type { JobSpec } from '../../../../src/core/model/spec.ts'
+import { NO_STEERING, type SteeringPolicy } from '../../../../src/core/model/steering-policy.ts'
+import { aRecord, inGroup } from '../../../support/builders.ts'
+import { HOLDER, specOf } from './attempts.ts'
 import {
   ACCEPTANCE,
   APPROVAL,
@@ -34,7 +34,7 @@ import {
   W1,
   W2,
   WITH_SPARES,
-} from './changes.js'
+} from './changes.ts'
 
 describe('what a retry inherits', () => {
   it('is nothing after a rollout that has left no trace', () => {

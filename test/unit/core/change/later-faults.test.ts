@@ -5,17 +5,17 @@ import {
   laterFaults,
   verifiedOffer,
   watchedNodes,
-} from '../../../../src/core/change/later-faults.js'
-import type { Change } from '../../../../src/core/model/change.js'
-import { keysOf } from '../../../../src/core/model/machine-key.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { Offer, VerifiedOffer } from '../../../../src/core/model/offer.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { timingOf } from '../../../../src/core/workloads/pod-health.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { ACTED, aMachine, aNode, aPod, aWorker, several } from '../../../support/builders.js'
-import { NOW } from './attempts.js'
-import { accepting, EARLIER, type Fields, GPU, nodes, open, type State, W1 } from './changes.js'
+} from '../../../../src/core/change/later-faults.ts'
+import type { Change } from '../../../../src/core/model/change.ts'
+import { keysOf } from '../../../../src/core/model/machine-key.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { Offer, VerifiedOffer } from '../../../../src/core/model/offer.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { ACTED, aMachine, aNode, aPod, aWorker, several } from '../../../support/builders.ts'
+import { NOW } from './attempts.ts'
+import { accepting, EARLIER, type Fields, GPU, nodes, open, type State, W1 } from './changes.ts'
 
 const PRESSURE = 'node.kubernetes.io/disk-pressure:NoSchedule'
 const gpus = (count: number) => ({ resources: { 'nvidia.com/gpu': count } })

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { withAcceptance } from '../../../../src/core/change/acceptance.js'
-import type { Change } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import type { HostAnswer, Task } from '../../../../src/core/model/task.js'
-import { idForSecondCheck, withNewRounds } from '../../../../src/core/tasks/round.js'
-import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.js'
-import { aWorker } from '../../../support/builders.js'
-import { Attempts, FAILURE, NOW, specOf } from './attempts.js'
+import { withAcceptance } from '../../../../src/core/change/acceptance.ts'
+import type { Change } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import type { HostAnswer, Task } from '../../../../src/core/model/task.ts'
+import { idForSecondCheck, withNewRounds } from '../../../../src/core/tasks/round.ts'
+import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.ts'
+import { aWorker } from '../../../support/builders.ts'
+import { Attempts, FAILURE, NOW, specOf } from './attempts.ts'
 
 const DAY_MS = 86_400_000
 const STAGED = { reboot: true, stages: [{ nodes: 1 }, { approval: true }] }

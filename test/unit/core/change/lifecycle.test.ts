@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { withoutOldProgress } from '../../../../src/core/change/expiry.js'
-import { inheritanceOf } from '../../../../src/core/change/inheritance.js'
-import { changesOfJob } from '../../../../src/core/change/of-job.js'
-import type { Change } from '../../../../src/core/model/change.js'
-import type { VerifiedOffer } from '../../../../src/core/model/offer.js'
-import type { ClusterRecord } from '../../../../src/core/model/record.js'
-import type { Job, JobSpec } from '../../../../src/core/model/spec.js'
-import { Attempts, NOW, specOf } from './attempts.js'
+import { withoutOldProgress } from '../../../../src/core/change/expiry.ts'
+import { inheritanceOf } from '../../../../src/core/change/inheritance.ts'
+import { changesOfJob } from '../../../../src/core/change/of-job.ts'
+import type { Change } from '../../../../src/core/model/change.ts'
+import type { VerifiedOffer } from '../../../../src/core/model/offer.ts'
+import type { ClusterRecord } from '../../../../src/core/model/record.ts'
+import type { Job, JobSpec } from '../../../../src/core/model/spec.ts'
+import { Attempts, NOW, specOf } from './attempts.ts'
 import {
   ACCEPTANCE,
   APPROVAL,
@@ -32,7 +32,7 @@ import {
   W3,
   WEB,
   WITH_SPARES,
-} from './changes.js'
+} from './changes.ts'
 
 const TWO_GPUS: VerifiedOffer = { resources: { 'nvidia.com/gpu': 2 } }
 const sized = (offering: string) => ({ pools: { worker: { offering } } })

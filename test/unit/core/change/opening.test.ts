@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { inheritanceOf } from '../../../../src/core/change/inheritance.js'
-import { wantsOther } from '../../../../src/core/change/opening.js'
-import { plannedChanges } from '../../../../src/core/change/planned.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { jobRefusals } from '../../../../src/core/goals/job.js'
-import type { Change, ChangeKind } from '../../../../src/core/model/change.js'
-import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import type { ClusterRecord } from '../../../../src/core/model/record.js'
-import { aWorker, inGroup, someSettings } from '../../../support/builders.js'
-import { Attempts, FAILURE, HOLDER, NOW, specOf } from './attempts.js'
+import { inheritanceOf } from '../../../../src/core/change/inheritance.ts'
+import { wantsOther } from '../../../../src/core/change/opening.ts'
+import { plannedChanges } from '../../../../src/core/change/planned.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import { jobRefusals } from '../../../../src/core/goals/job.ts'
+import type { Change, ChangeKind } from '../../../../src/core/model/change.ts'
+import type { PoolSettings } from '../../../../src/core/model/pool.ts'
+import type { ClusterRecord } from '../../../../src/core/model/record.ts'
+import { aWorker, inGroup, someSettings } from '../../../support/builders.ts'
+import { Attempts, FAILURE, HOLDER, NOW, specOf } from './attempts.ts'
 import {
   APPROVAL_STAGE,
   DOWN,
@@ -27,7 +27,7 @@ import {
   W1,
   W2,
   WITH_SPARES,
-} from './changes.js'
+} from './changes.ts'
 
 const workers = () => ['w-1', 'w-2', 'w-3'].map((name) => aWorker(name, { node: { bootId: 'b1' } }))
 const sized = (offering: string, more = {}) => ({ pools: { worker: { offering } }, ...more })

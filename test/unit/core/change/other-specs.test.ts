@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { changesOfJob } from '../../../../src/core/change/of-job.js'
-import { otherChangeRefusals, removedChangeRefusals, reservedPools } from '../../../../src/core/change/other-specs.js'
-import type { ChangeKind } from '../../../../src/core/model/change.js'
-import type { Job, RolloutSpec } from '../../../../src/core/model/spec.js'
-import type { Task } from '../../../../src/core/model/task.js'
-import { onHost } from '../../../support/builders.js'
-import { HOLDER, NOW, specOf } from './attempts.js'
+import { changesOfJob } from '../../../../src/core/change/of-job.ts'
+import { otherChangeRefusals, removedChangeRefusals, reservedPools } from '../../../../src/core/change/other-specs.ts'
+import type { ChangeKind } from '../../../../src/core/model/change.ts'
+import type { Job, RolloutSpec } from '../../../../src/core/model/spec.ts'
+import type { Task } from '../../../../src/core/model/task.ts'
+import { onHost } from '../../../support/builders.ts'
+import { HOLDER, NOW, specOf } from './attempts.ts'
 import {
   ACCEPTANCE,
   APPROVAL,
@@ -28,7 +28,7 @@ import {
   W1,
   W2,
   W3,
-} from './changes.js'
+} from './changes.ts'
 
 const TOUCHED = { touched: [W1] }
 const WINDOWS = ruled({ windows: [NIGHTS] })

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { withOwedOffers, withWhatItOwes } from '../../../../src/core/change/owed-offers.js'
-import type { Offer, VerifiedOffer } from '../../../../src/core/model/offer.js'
-import { aBatch } from '../../../support/builders.js'
-import { accepting, type Fields, failed, GPU, nodes, open, W1, W2 } from './changes.js'
+import { withOwedOffers, withWhatItOwes } from '../../../../src/core/change/owed-offers.ts'
+import type { Offer, VerifiedOffer } from '../../../../src/core/model/offer.ts'
+import { aBatch } from '../../../support/builders.ts'
+import { accepting, type Fields, failed, GPU, nodes, open, W1, W2 } from './changes.ts'
 
 const [PRESSURE, TEAM] = ['node.kubernetes.io/disk-pressure:NoSchedule', 'team=a:NoSchedule']
 const ETCD = 'kube-system/etcd'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { lastProgressOf } from '../../../../src/core/change/progress-age.js'
-import { type Change, newChange } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
+import { lastProgressOf } from '../../../../src/core/change/progress-age.ts'
+import { type Change, newChange } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
 
 const day = (number: number): string => `2026-03-0${number}T00:00:00.000Z`
 const [FIRST, SECOND, SPARE] = [keyOf('w-1'), keyOf('w-2'), keyOf('spare')]

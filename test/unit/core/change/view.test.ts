@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type OpenChange, showChanges } from '../../../../src/core/change/view.js'
-import { FAILED } from '../../../support/builders.js'
-import { NOW } from './attempts.js'
+import { type OpenChange, showChanges } from '../../../../src/core/change/view.ts'
+import { FAILED } from '../../../support/builders.ts'
+import { NOW } from './attempts.ts'
 import {
   ACCEPTANCE,
   APPROVAL_STAGE,
@@ -23,7 +23,7 @@ import {
   W1,
   W2,
   WEB,
-} from './changes.js'
+} from './changes.ts'
 
 const TRIAL = { touched: [W1], provenAt: NOW }
 const shown = (fields: Fields, ...states: State[]): OpenChange | undefined =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { MaxUnavailable } from '../../../../src/core/model/pool.js'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { MaxUnavailable } from '../../../../src/core/model/pool.ts'
 import {
   clampOf,
   isUnavailable,
@@ -9,8 +9,8 @@ import {
   takeWithinBudget,
   tooManyNow,
   unavailableClamp,
-} from '../../../../src/core/pools/budget.js'
-import { aBatch, anEtcd, aPool, aWorker, CORDONED_BY_US, namesOf, several } from '../../../support/builders.js'
+} from '../../../../src/core/pools/budget.ts'
+import { aBatch, anEtcd, aPool, aWorker, CORDONED_BY_US, namesOf, several } from '../../../support/builders.ts'
 
 describe('the limit of unavailable workers', () => {
   it.each<[string, MaxUnavailable, number, number]>([

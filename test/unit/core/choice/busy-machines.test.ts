@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { nodeHoldups } from '../../../../src/core/safety/preflight.js'
-import { aBatch, aControl, anEtcd, aWorker, CORDONED_BY_US, someFacts } from '../../../support/builders.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { nodeHoldups } from '../../../../src/core/safety/preflight.ts'
+import { aBatch, aControl, anEtcd, aWorker, CORDONED_BY_US, someFacts } from '../../../support/builders.ts'
 
 const BUSY = { machine: { operation: 'backup' } }
 const CURRENT_AND_BUSY = { machine: { offering: 'large', operation: 'backup' } }

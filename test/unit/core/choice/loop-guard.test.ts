@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { NO_TURNS, type TurnKind, whyNoProgress, withTurn } from '../../../../src/core/choice/loop-guard.js'
-import type { BatchNode, How } from '../../../../src/core/model/batch.js'
+import { NO_TURNS, type TurnKind, whyNoProgress, withTurn } from '../../../../src/core/choice/loop-guard.ts'
+import type { BatchNode, How } from '../../../../src/core/model/batch.ts'
 
 /** Returns how many turns the guard allows in a pool of this size. */
 function allowed(how: How, kind: TurnKind, size: number, idOf: (turn: number) => number): number {

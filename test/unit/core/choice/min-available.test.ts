@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import { EMPTY_RECORD } from '../../../../src/core/model/record.js'
-import { effectivePools } from '../../../../src/core/pools/settings.js'
-import { rulesOf } from '../../../../src/core/strategies/rules.js'
-import { parseRollout } from '../../../../src/spec/parse.js'
-import { aWorker, several } from '../../../support/builders.js'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import { EMPTY_RECORD } from '../../../../src/core/model/record.ts'
+import { effectivePools } from '../../../../src/core/pools/settings.ts'
+import { rulesOf } from '../../../../src/core/strategies/rules.ts'
+import { parseRollout } from '../../../../src/spec/parse.ts'
+import { aWorker, several } from '../../../support/builders.ts'
 
 const TARGET = {
   cluster: 'prod',

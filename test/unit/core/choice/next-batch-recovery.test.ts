@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
 import {
   ACTING,
   aControl,
@@ -13,8 +13,8 @@ import {
   several,
   someFacts,
   someMarks,
-} from '../../../support/builders.js'
-import { cordonedByUs, next, skips, stopped, takenDown, unreadable, upToDate } from './next-batch-words.js'
+} from '../../../support/builders.ts'
+import { cordonedByUs, next, skips, stopped, takenDown, unreadable, upToDate } from './next-batch-words.ts'
 
 describe('recovery of stopped and marked nodes', () => {
   it.each<[string, Member[], string]>([

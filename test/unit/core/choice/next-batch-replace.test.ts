@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { PoolLimits } from '../../../../src/core/model/pool.js'
-import { aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { PoolLimits } from '../../../../src/core/model/pool.ts'
+import { aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.ts'
 
 function anOld(name: string, node = {}): Member {
   return aWorker(name, { machine: { group: inGroup({ behind: [OLD_IMAGE] }) }, node })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { type Position, START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { type Position, START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { NO_SETTINGS } from '../../../../src/core/model/pool.ts'
 import {
   aControl,
   aNode,
@@ -13,8 +13,8 @@ import {
   QUARANTINE,
   several,
   someFacts,
-} from '../../../support/builders.js'
-import { cordonedByUs, next, skips, stopped, upToDate } from './next-batch-words.js'
+} from '../../../support/builders.ts'
+import { cordonedByUs, next, skips, stopped, upToDate } from './next-batch-words.ts'
 
 describe('a node type that cannot lose a node', () => {
   const only =

@@ -1,7 +1,7 @@
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { type Batch, batchNodeName, type Position, START_POSITION } from '../../../../src/core/model/batch.js'
-import { ACTING, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { type Batch, batchNodeName, type Position, START_POSITION } from '../../../../src/core/model/batch.ts'
+import { ACTING, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.ts'
 
 export const upToDate = { machine: { offering: 'large' } }
 export const stopped = (offering = 'small') => ({ machine: { power: 'stopped' as const, offering } })

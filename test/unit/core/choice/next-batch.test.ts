@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { MaxUnavailable } from '../../../../src/core/model/pool.js'
+import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { MaxUnavailable } from '../../../../src/core/model/pool.ts'
 import {
   aControl,
   aGroup,
@@ -15,8 +15,8 @@ import {
   several,
   someFacts,
   someSettings,
-} from '../../../support/builders.js'
-import { next, stopped, upToDate } from './next-batch-words.js'
+} from '../../../support/builders.ts'
+import { next, stopped, upToDate } from './next-batch-words.ts'
 
 describe('the next batch', () => {
   it.each<[string, Member[], string]>([

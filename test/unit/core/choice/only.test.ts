@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import { type Member, nameOf } from '../../../../src/core/model/member.js'
-import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
-import { holdups } from '../../../../src/core/safety/preflight.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import { type Member, nameOf } from '../../../../src/core/model/member.ts'
+import { NO_SETTINGS } from '../../../../src/core/model/pool.ts'
+import { holdups } from '../../../../src/core/safety/preflight.ts'
 import {
   ACTED,
   aControl,
@@ -14,8 +14,8 @@ import {
   QUARANTINE,
   several,
   someFacts,
-} from '../../../support/builders.js'
-import { cordonedByUs, next, skips, stopped, takenDown, upToDate } from './next-batch-words.js'
+} from '../../../support/builders.ts'
+import { cordonedByUs, next, skips, stopped, takenDown, upToDate } from './next-batch-words.ts'
 
 describe('a rollout of the control pool only', () => {
   const controls = several(3, aControl, 'cp', upToDate)

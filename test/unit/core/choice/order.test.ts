@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareNames, inRollOrder } from '../../../../src/core/cluster/order.js'
-import { aControl, anEtcd, aWorker, namesOf } from '../../../support/builders.js'
+import { compareNames, inRollOrder } from '../../../../src/core/cluster/order.ts'
+import { aControl, anEtcd, aWorker, namesOf } from '../../../support/builders.ts'
 
 describe('the natural sort order of names', () => {
   it.each<[string, string[]]>([

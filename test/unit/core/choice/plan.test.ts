@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { USUAL_NODE_SECONDS } from '../../../../src/core/choice/node-times.js'
-import { expectedSeconds, type Plan, planRollout } from '../../../../src/core/choice/plan.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import { nameOf } from '../../../../src/core/model/member.js'
-import { aControl, anEtcd, aPool, aWorker, LARGE, several, someFacts } from '../../../support/builders.js'
+import { USUAL_NODE_SECONDS } from '../../../../src/core/choice/node-times.ts'
+import { expectedSeconds, type Plan, planRollout } from '../../../../src/core/choice/plan.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import { nameOf } from '../../../../src/core/model/member.ts'
+import { aControl, anEtcd, aPool, aWorker, LARGE, several, someFacts } from '../../../support/builders.ts'
 
 const stopped = { machine: { power: 'stopped' as const } }
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nodesToQueue } from '../../../../src/core/choice/queued-nodes.js'
-import { whoseTurn } from '../../../../src/core/drain/turns.js'
-import { batchNodeName, START_POSITION } from '../../../../src/core/model/batch.js'
-import type { PoolLimits } from '../../../../src/core/model/pool.js'
-import { aBatch, aBatchNode, aPod, aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.js'
+import { nodesToQueue } from '../../../../src/core/choice/queued-nodes.ts'
+import { whoseTurn } from '../../../../src/core/drain/turns.ts'
+import { batchNodeName, START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { PoolLimits } from '../../../../src/core/model/pool.ts'
+import { aBatch, aBatchNode, aPod, aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.ts'
 
 const OLD = ['a', 'a', 'a', 'b'].map((zone, index) =>
   aWorker(`w-${index + 1}`, {

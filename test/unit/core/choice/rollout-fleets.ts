@@ -1,20 +1,20 @@
 import * as fc from 'fast-check'
-import { type NextBatch, nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import { type NextBatch, nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
 import {
   type Batch,
   type BatchNode,
   type Position,
   type RunningNode,
   START_POSITION,
-} from '../../../../src/core/model/batch.js'
-import type { Marks } from '../../../../src/core/model/marks.js'
-import { NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { nameOf } from '../../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { MaxUnavailable, PoolSettings } from '../../../../src/core/model/pool.js'
-import type { EffectivePool } from '../../../../src/core/pools/settings.js'
+} from '../../../../src/core/model/batch.ts'
+import type { Marks } from '../../../../src/core/model/marks.ts'
+import { NO_MARKS } from '../../../../src/core/model/marks.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { nameOf } from '../../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { MaxUnavailable, PoolSettings } from '../../../../src/core/model/pool.ts'
+import type { EffectivePool } from '../../../../src/core/pools/settings.ts'
 import {
   ACTING,
   aControl,
@@ -30,7 +30,7 @@ import {
   someMarks,
   someSettings,
   withNeed,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const SETTINGS: fc.Arbitrary<PoolSettings> = fc.constantFrom(
   LARGE,

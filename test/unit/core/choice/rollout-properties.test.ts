@@ -1,14 +1,14 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { onlyWorking } from '../../../../src/core/choice/last-working.js'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { batchNodeName } from '../../../../src/core/model/batch.js'
-import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { nameOf } from '../../../../src/core/model/member.js'
-import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
+import { onlyWorking } from '../../../../src/core/choice/last-working.ts'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { batchNodeName } from '../../../../src/core/model/batch.ts'
+import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { nameOf } from '../../../../src/core/model/member.ts'
+import { NO_SETTINGS } from '../../../../src/core/model/pool.ts'
 import {
   clampOf,
   FLEET,
@@ -26,7 +26,7 @@ import {
   staysInQuarantine,
   stepsOf,
   takesDown,
-} from './rollout-fleets.js'
+} from './rollout-fleets.ts'
 
 /** The last working node of a pool waits for the others, whatever its place in the order is. */
 const SOUND_FLEET = FLEET.filter((fleet) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { poolsWithSpares } from '../../../../src/core/choice/room.js'
-import type { PoolLimits } from '../../../../src/core/model/pool.js'
-import { aPool, aWorker, inGroup, OLD_IMAGE } from '../../../support/builders.js'
+import { poolsWithSpares } from '../../../../src/core/choice/room.ts'
+import type { PoolLimits } from '../../../../src/core/model/pool.ts'
+import { aPool, aWorker, inGroup, OLD_IMAGE } from '../../../support/builders.ts'
 
 it.each<[string, boolean, PoolLimits | undefined, boolean]>([
   ['noderoll resizes its machine', false, undefined, false],

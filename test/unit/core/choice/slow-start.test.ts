@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { secondsUntilNextChoice } from '../../../../src/core/choice/free-slots.js'
-import { afterDrain, afterNode, ONE_SLOT, roundsOf } from '../../../../src/core/choice/slow-start.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { lacksRoom } from '../../../../src/core/workloads/new-pods.js'
+import { secondsUntilNextChoice } from '../../../../src/core/choice/free-slots.ts'
+import { afterDrain, afterNode, ONE_SLOT, roundsOf } from '../../../../src/core/choice/slow-start.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { lacksRoom } from '../../../../src/core/workloads/new-pods.ts'
 
 const EMPTY = { hasRunPods: false, withoutRoom: [] }
 const GOOD = { hasRunPods: true, withoutRoom: [] }

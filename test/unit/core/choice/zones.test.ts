@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
-import { type RunningNode, START_POSITION } from '../../../../src/core/model/batch.js'
-import { aPool, aWorker, inGroup, LARGE, OLD_IMAGE, OLD_KUBELET, onHost, someFacts } from '../../../support/builders.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import type { RolloutFacts } from '../../../../src/core/choice/work.ts'
+import { type RunningNode, START_POSITION } from '../../../../src/core/model/batch.ts'
+import { aPool, aWorker, inGroup, LARGE, OLD_IMAGE, OLD_KUBELET, onHost, someFacts } from '../../../support/builders.ts'
 
 const inProgress = (...names: string[]): RunningNode[] =>
   names.map((node) => ({ node, machineId: `id-${node}`, pool: 'worker', isDraining: false }))

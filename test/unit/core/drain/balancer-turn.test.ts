@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { type BalancerFacts, balancerTurn } from '../../../../src/core/drain/balancer-turn.js'
-import { otherBalancedNodes, othersAmong, type Route } from '../../../../src/core/drain/routes.js'
-import { EXCLUDED } from '../../../../src/core/marks/exclusion.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { aNode, aPod, CORDONED_BY_US } from '../../../support/builders.js'
+import { type BalancerFacts, balancerTurn } from '../../../../src/core/drain/balancer-turn.ts'
+import { otherBalancedNodes, othersAmong, type Route } from '../../../../src/core/drain/routes.ts'
+import { EXCLUDED } from '../../../../src/core/marks/exclusion.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { aNode, aPod, CORDONED_BY_US } from '../../../support/builders.ts'
 
 const INGRESS = aPod({ uid: 'ingress' })
 const WEB = aPod({ uid: 'web' })

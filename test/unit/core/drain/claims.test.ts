@@ -8,12 +8,12 @@ import {
   withoutClaims,
   withSize,
   withSpentClaims,
-} from '../../../../src/core/drain/claims.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import type { Claims } from '../../../../src/core/model/marks.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { ACTED, aNode, aPod, someMarks } from '../../../support/builders.js'
-import { DB, OPERATED, type Pod, podsOf, WEB } from '../workloads/situations.js'
+} from '../../../../src/core/drain/claims.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import type { Claims } from '../../../../src/core/model/marks.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { ACTED, aNode, aPod, someMarks } from '../../../support/builders.ts'
+import { DB, OPERATED, type Pod, podsOf, WEB } from '../workloads/situations.ts'
 
 type Names = Record<string, string[]>
 

@@ -1,22 +1,22 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { sureOfRoom } from '../../../../src/core/capacity/sure-room.js'
-import { costOfDrain, mayDrainTogether } from '../../../../src/core/choice/room.js'
+import { sureOfRoom } from '../../../../src/core/capacity/sure-room.ts'
+import { costOfDrain, mayDrainTogether } from '../../../../src/core/choice/room.ts'
 import {
   type Comeback,
   type ComebackFacts,
   comebacksOf,
   freeWithout,
   podsToMove,
-} from '../../../../src/core/drain/comeback.js'
-import { detachChange } from '../../../../src/core/drain/detached.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
-import { mayFit, roomOn, withPod } from '../../../../src/core/workloads/room.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.js'
-import { PENDING } from '../workloads/situations.js'
-import { budgetOf, nodesOf, podOf } from './full-nodes.js'
+} from '../../../../src/core/drain/comeback.ts'
+import { detachChange } from '../../../../src/core/drain/detached.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.ts'
+import { mayFit, roomOn, withPod } from '../../../../src/core/workloads/room.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.ts'
+import { PENDING } from '../workloads/situations.ts'
+import { budgetOf, nodesOf, podOf } from './full-nodes.ts'
 
 const here = (name: string, gib = 1, more: Partial<PodRecord> = {}) => podOf(name, 'w-1', gib, more)
 const TWIN = podOf('web-9', 'w-2', 0)

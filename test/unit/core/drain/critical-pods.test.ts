@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { faultsOf } from '../../../../src/core/offer/faults.js'
-import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
-import { oldDamageOf } from '../../../../src/core/offer/offer-of-node.js'
-import { aNode, aPod } from '../../../support/builders.js'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { faultsOf } from '../../../../src/core/offer/faults.ts'
+import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.ts'
+import { oldDamageOf } from '../../../../src/core/offer/offer-of-node.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
 
 const NOT_READY = { ready: false, controller: null }
 const criticalPodsNotReady = (pods: PodRecord[], before = {}) =>

@@ -6,9 +6,9 @@ import {
   isDetached,
   type PodChange,
   reattachChange,
-} from '../../../../src/core/drain/detached.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { aPod } from '../../../support/builders.js'
+} from '../../../../src/core/drain/detached.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { aPod } from '../../../support/builders.ts'
 
 const SYNC = 'argocd.argoproj.io/sync-options'
 const COMPARE = 'argocd.argoproj.io/compare-options'

@@ -6,11 +6,11 @@ import {
   sharedBudgets,
   usersOf,
   withoutSharedBudgets,
-} from '../../../../src/core/drain/disruption-budgets.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { batchNodeName } from '../../../../src/core/model/batch.js'
-import type { BudgetRecord, LabelSelector, PodRecord } from '../../../../src/core/model/pods.js'
-import { aBatch, aPod, aWorker } from '../../../support/builders.js'
+} from '../../../../src/core/drain/disruption-budgets.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import { batchNodeName } from '../../../../src/core/model/batch.ts'
+import type { BudgetRecord, LabelSelector, PodRecord } from '../../../../src/core/model/pods.ts'
+import { aBatch, aPod, aWorker } from '../../../support/builders.ts'
 
 const WEB: LabelSelector = { matchLabels: { app: 'web' }, matchExpressions: [] }
 

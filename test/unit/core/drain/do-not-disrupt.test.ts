@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { podVerdict } from '../../../../src/core/drain/filters.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { podVerdict } from '../../../../src/core/drain/filters.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
 const KARPENTER = 'karpenter.sh/do-not-disrupt'
 const AUTOSCALER = 'cluster-autoscaler.kubernetes.io/safe-to-evict'

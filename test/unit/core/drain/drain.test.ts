@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { type DrainFacts, daemonSetOf, type PodVerdict, podVerdict } from '../../../../src/core/drain/filters.js'
-import { type PodRecord, podName } from '../../../../src/core/model/pods.js'
-import type { DrainPolicy } from '../../../../src/core/model/spec.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { type DrainFacts, daemonSetOf, type PodVerdict, podVerdict } from '../../../../src/core/drain/filters.ts'
+import { type PodRecord, podName } from '../../../../src/core/model/pods.ts'
+import type { DrainPolicy } from '../../../../src/core/model/spec.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
 const STRICT: DrainPolicy = { ...DRAIN_POLICY, emptyDir: 'refuse' }
 const LENIENT: DrainPolicy = { ...STRICT, barePods: 'evict', emptyDir: 'delete' }

@@ -1,6 +1,6 @@
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
-import { aNode, aPod } from '../../../support/builders.js'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
 
 /** A pod of a Deployment that requests this many GiB. */
 export function podOf(name: string, nodeName: string | null, gib = 1, more: Partial<PodRecord> = {}): PodRecord {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { type Guard, type Holds, nextEvictions } from '../../../../src/core/drain/next-evictions.js'
-import type { Standing } from '../../../../src/core/drain/standing.js'
-import type { Urgency } from '../../../../src/core/drain/urgency.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import type { EvictionOrder } from '../../../../src/core/model/spec.js'
-import { podOf } from './full-nodes.js'
+import { type Guard, type Holds, nextEvictions } from '../../../../src/core/drain/next-evictions.ts'
+import type { Standing } from '../../../../src/core/drain/standing.ts'
+import type { Urgency } from '../../../../src/core/drain/urgency.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import type { EvictionOrder } from '../../../../src/core/model/spec.ts'
+import { podOf } from './full-nodes.ts'
 
 interface Drain {
   readonly tied?: string

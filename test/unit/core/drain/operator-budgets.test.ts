@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { operatorWarnings } from '../../../../src/core/drain/operator-budgets.js'
-import type { ObjectGate } from '../../../../src/core/model/gate.js'
-import { budgetOf } from './full-nodes.js'
+import { operatorWarnings } from '../../../../src/core/drain/operator-budgets.ts'
+import type { ObjectGate } from '../../../../src/core/model/gate.ts'
+import { budgetOf } from './full-nodes.ts'
 
 it('the plan names each operator once, with its own budgets', () => {
   const operators = new Map([

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { daemonSetOf, podVerdict } from '../../../../src/core/drain/filters.js'
-import type { DrainPolicy } from '../../../../src/core/model/spec.js'
-import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
-import { realObjects } from '../../../support/kubernetes/real-objects.js'
+import { daemonSetOf, podVerdict } from '../../../../src/core/drain/filters.ts'
+import type { DrainPolicy } from '../../../../src/core/model/spec.ts'
+import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
+import { realObjects } from '../../../support/kubernetes/real-objects.ts'
 
 const STRICT: DrainPolicy = { ...DRAIN_POLICY, emptyDir: 'refuse' }
 

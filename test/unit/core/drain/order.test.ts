@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { whoseTurn } from '../../../../src/core/drain/order.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import type { EvictionOrder, PodSelector } from '../../../../src/core/model/spec.js'
-import { aPod } from '../../../support/builders.js'
+import { whoseTurn } from '../../../../src/core/drain/order.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import type { EvictionOrder, PodSelector } from '../../../../src/core/model/spec.ts'
+import { aPod } from '../../../support/builders.ts'
 
 const NODE_CRITICAL = { priorityClass: 'system-node-critical', priority: 2_000_001_000 }
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { needsTurns, type PaceFacts, risen, turnOf } from '../../../../src/core/drain/pace.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import type { BudgetRecord } from '../../../../src/core/model/pods.js'
-import { limitOf, sharedVolumes } from '../../../../src/core/workloads/limit.js'
-import { DEFAULT_POLICY, type Workload } from '../../../../src/core/workloads/workload.js'
-import { aNode } from '../../../support/builders.js'
+import { needsTurns, type PaceFacts, risen, turnOf } from '../../../../src/core/drain/pace.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import type { BudgetRecord } from '../../../../src/core/model/pods.ts'
+import { limitOf, sharedVolumes } from '../../../../src/core/workloads/limit.ts'
+import { DEFAULT_POLICY, type Workload } from '../../../../src/core/workloads/workload.ts'
+import { aNode } from '../../../support/builders.ts'
 import {
   AROUND,
   budgetFor,
@@ -26,7 +26,7 @@ import {
   V2,
   WEB,
   WORKLOAD,
-} from '../workloads/situations.js'
+} from '../workloads/situations.ts'
 
 interface Drain {
   readonly id?: string

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { DrainOwner } from '../../../../src/activities/drain/drain-owner.js'
-import type { Evictions } from '../../../../src/activities/drain/evictions.js'
-import { pacer } from '../../../../src/activities/drain/pacer.js'
-import type { Disturbed } from '../../../../src/core/model/workload-state.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { PortError } from '../../../../src/ports/errors.js'
-import { DRAIN_POLICY } from '../../../support/builders.js'
-import { DRAINED, KINDS, PodModel, sleep } from './pod-model.js'
+import type { DrainOwner } from '../../../../src/activities/drain/drain-owner.ts'
+import type { Evictions } from '../../../../src/activities/drain/evictions.ts'
+import { pacer } from '../../../../src/activities/drain/pacer.ts'
+import type { Disturbed } from '../../../../src/core/model/workload-state.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { PortError } from '../../../../src/ports/errors.ts'
+import { DRAIN_POLICY } from '../../../support/builders.ts'
+import { DRAINED, KINDS, PodModel, sleep } from './pod-model.ts'
 
 const DRAIN = fc.record({
   beginsMs: fc.constantFrom(0, 0, 30, 2_000, 2_600),

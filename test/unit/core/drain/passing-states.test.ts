@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { drainAdvice } from '../../../../src/core/drain/drain-advice.js'
-import { podVerdict, sortPods } from '../../../../src/core/drain/filters.js'
-import { phaseOf } from '../../../../src/core/drain/phase.js'
-import type { Standing } from '../../../../src/core/drain/standing.js'
-import { sayRemedies } from '../../../../src/core/findings/remedy.js'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
-import type { DrainPolicy } from '../../../../src/core/model/spec.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { drainAdvice } from '../../../../src/core/drain/drain-advice.ts'
+import { podVerdict, sortPods } from '../../../../src/core/drain/filters.ts'
+import { phaseOf } from '../../../../src/core/drain/phase.ts'
+import type { Standing } from '../../../../src/core/drain/standing.ts'
+import { sayRemedies } from '../../../../src/core/findings/remedy.ts'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import type { DrainPolicy } from '../../../../src/core/model/spec.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
 const FACTS = { daemonSets: new Set<string>(), silentSeconds: 0 }
 const BUILD = aPod({ uid: 'build', controller: null, runsToEnd: true })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type PodFate, unacceptedData } from '../../../../src/core/drain/pod-data.js'
-import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.js'
+import { type PodFate, unacceptedData } from '../../../../src/core/drain/pod-data.ts'
+import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
 
 const MOVES: PodFate = { isEvicted: true, moves: true }
 const STAYS: PodFate = { isEvicted: true, moves: false }

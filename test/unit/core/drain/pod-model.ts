@@ -1,10 +1,10 @@
-import type { Step } from '../../../../src/activities/run/define-step.js'
-import { CLAIMS_MARK } from '../../../../src/core/drain/claims.js'
-import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { PortError } from '../../../../src/ports/errors.js'
-import { aNode, aPod } from '../../../support/builders.js'
-import { WORKLOAD } from '../workloads/situations.js'
+import type { Step } from '../../../../src/activities/run/define-step.ts'
+import { CLAIMS_MARK } from '../../../../src/core/drain/claims.ts'
+import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { PortError } from '../../../../src/ports/errors.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
+import { WORKLOAD } from '../workloads/situations.ts'
 
 export const KINDS = {
   'ReplicaSet shop/web': { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', createsAfterMs: 20 },

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { DrainContext } from '../../../../src/activities/drain/drain-context.js'
-import { Proofs } from '../../../../src/activities/drain/proofs.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { PortError } from '../../../../src/ports/errors.js'
-import { aNode } from '../../../support/builders.js'
+import type { DrainContext } from '../../../../src/activities/drain/drain-context.ts'
+import { Proofs } from '../../../../src/activities/drain/proofs.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { PortError } from '../../../../src/ports/errors.ts'
+import { aNode } from '../../../support/builders.ts'
 
 it('asks for the proof on each open node if the provider does not list the machines', async () => {
   const nodes = [aNode('w-1'), aNode('w-2', { unschedulable: true }), aNode('w-3')]

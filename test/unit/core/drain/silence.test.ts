@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { silentSeconds } from '../../../../src/core/drain/filters.js'
+import { silentSeconds } from '../../../../src/core/drain/filters.ts'
 
 const SINCE = '2026-01-01T00:00:00Z'
 const NOW_MS = Date.parse('2026-01-01T00:05:00Z')

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { claimForce, podToForce } from '../../../../src/core/drain/force.js'
-import { type PodStanding, type Standing, sayWaits } from '../../../../src/core/drain/standing.js'
-import { attachmentsLeft, sayAttachment } from '../../../../src/core/drain/volumes.js'
-import type { Forced } from '../../../../src/core/model/record.js'
-import { aPod } from '../../../support/builders.js'
+import { claimForce, podToForce } from '../../../../src/core/drain/force.ts'
+import { type PodStanding, type Standing, sayWaits } from '../../../../src/core/drain/standing.ts'
+import { attachmentsLeft, sayAttachment } from '../../../../src/core/drain/volumes.ts'
+import type { Forced } from '../../../../src/core/model/record.ts'
+import { aPod } from '../../../support/builders.ts'
 
 function standing(name: string, is: Standing, ageSeconds: number | null = 100): PodStanding {
   return { pod: aPod({ name, uid: name, ageSeconds }), standing: is }

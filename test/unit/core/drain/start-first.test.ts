@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { timingOf } from '../../../../src/core/workloads/pod-health.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aPod } from '../../../support/builders.js'
-import { PROOF } from '../workloads/situations.js'
+import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aPod } from '../../../support/builders.ts'
+import { PROOF } from '../workloads/situations.ts'
 
 const WEB: DeploymentRecord = {
   name: 'web',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { patienceSeconds } from '../../../../src/core/drain/successor-patience.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { aPod } from '../../../support/builders.js'
+import { patienceSeconds } from '../../../../src/core/drain/successor-patience.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { aPod } from '../../../support/builders.ts'
 
 const ALL = { matchLabels: {}, matchExpressions: [] }
 const APART = { avoidsNearby: [{ topologyKey: 'topology.kubernetes.io/zone', selector: ALL }] }

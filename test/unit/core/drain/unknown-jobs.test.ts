@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { unknownJobs } from '../../../../src/core/drain/unknown-jobs.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { unknownJobs } from '../../../../src/core/drain/unknown-jobs.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
 const TRAIN = aPod({ namespace: 'ml', labels: { 'job-name': 'train' } })
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { hasUpdateAdvanced } from '../../../../src/core/drain/update-progress.js'
-import { type Pod, podsOf, RESTARTED, starts, V2 } from '../workloads/situations.js'
+import { hasUpdateAdvanced } from '../../../../src/core/drain/update-progress.ts'
+import { type Pod, podsOf, RESTARTED, starts, V2 } from '../workloads/situations.ts'
 
 const STARTING = starts('new-1', V2)
 const DUE = starts('drained', V2)

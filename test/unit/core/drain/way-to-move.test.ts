@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { podVerdict } from '../../../../src/core/drain/filters.js'
-import { type MoveFacts, wayToMove } from '../../../../src/core/drain/way-to-move.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.js'
-import { stopPatch } from '../../../../src/providers/kubernetes/pods/pod-stop.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { podVerdict } from '../../../../src/core/drain/filters.ts'
+import { type MoveFacts, wayToMove } from '../../../../src/core/drain/way-to-move.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
+import { stopPatch } from '../../../../src/providers/kubernetes/pods/pod-stop.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
 const FACTS: MoveFacts = {
   startsFirst: false,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { waysAfterDrain } from '../../../../src/core/remedies/of-drain.js'
+import { waysAfterDrain } from '../../../../src/core/remedies/of-drain.ts'
 
 const NODES = { count: 0, names: [] }
 

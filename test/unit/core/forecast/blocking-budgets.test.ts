@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { listsOf } from '../../../../src/core/findings/lists.js'
-import { blockingBudgets, type PodsToDrain } from '../../../../src/core/forecast/blocking-budgets.js'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
-import type { DrainPolicy } from '../../../../src/core/model/spec.js'
-import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
-import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
-import { warningsOf } from '../../../support/plan-sentences.js'
+import { listsOf } from '../../../../src/core/findings/lists.ts'
+import { blockingBudgets, type PodsToDrain } from '../../../../src/core/forecast/blocking-budgets.ts'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import type { DrainPolicy } from '../../../../src/core/model/spec.ts'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
+import { warningsOf } from '../../../support/plan-sentences.ts'
 
 const WEB = { namespace: 'shop', matchLabels: { app: 'web' }, matchExpressions: [] }
 const POD = aPod({ labels: { app: 'web' } })

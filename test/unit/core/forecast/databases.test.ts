@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { orderNotes, unprobedReplicas } from '../../../../src/core/forecast/databases.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import type { WorkloadPolicy } from '../../../../src/core/model/spec.js'
-import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { podOf } from '../drain/full-nodes.js'
+import { orderNotes, unprobedReplicas } from '../../../../src/core/forecast/databases.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import type { WorkloadPolicy } from '../../../../src/core/model/spec.ts'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { podOf } from '../drain/full-nodes.ts'
 
 const UNPROBED = { hasUnprobedData: true } as const
 const AGENT = { controller: { apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'db' } }

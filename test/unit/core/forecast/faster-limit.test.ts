@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import type { PoolCapacity } from '../../../../src/core/capacity/pool-capacity.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import { fasterLimit } from '../../../../src/core/forecast/faster-limit.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import { type Member, nameOf } from '../../../../src/core/model/member.js'
-import type { BudgetRecord } from '../../../../src/core/model/pods.js'
-import { sayLimit } from '../../../../src/core/pools/budget.js'
-import type { EffectivePool } from '../../../../src/core/pools/settings.js'
-import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
+import type { PoolCapacity } from '../../../../src/core/capacity/pool-capacity.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import { fasterLimit } from '../../../../src/core/forecast/faster-limit.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import { type Member, nameOf } from '../../../../src/core/model/member.ts'
+import type { BudgetRecord } from '../../../../src/core/model/pods.ts'
+import { sayLimit } from '../../../../src/core/pools/budget.ts'
+import type { EffectivePool } from '../../../../src/core/pools/settings.ts'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
 import {
   aControl,
   aPod,
@@ -21,9 +21,9 @@ import {
   onHost,
   several,
   someFacts,
-} from '../../../support/builders.js'
-import { withoutPauses } from '../../../support/without-pauses.js'
-import { budgetOf } from '../drain/full-nodes.js'
+} from '../../../support/builders.ts'
+import { withoutPauses } from '../../../support/without-pauses.ts'
+import { budgetOf } from '../drain/full-nodes.ts'
 
 interface Cluster {
   readonly members: readonly Member[]

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settleAdvice } from '../../../../src/core/forecast/load-balancers.js'
+import { settleAdvice } from '../../../../src/core/forecast/load-balancers.ts'
 
 const BALANCED = { namespace: 'shop', name: 'web', selector: null, isLocal: false, hasBalancer: true }
 const NODE_PORT = { ...BALANCED, name: 'admin', hasBalancer: false }

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest'
-import { rolesIn } from '../../../../src/core/cluster/drain-roles.js'
-import type { VolumeRecord } from '../../../../src/core/drain/volumes.js'
+import { rolesIn } from '../../../../src/core/cluster/drain-roles.ts'
+import type { VolumeRecord } from '../../../../src/core/drain/volumes.ts'
 import {
   deschedulerFindings,
   doubtsAfterMove,
   knownDoubts,
   unseenJobs,
-} from '../../../../src/core/forecast/move-doubts.js'
-import { withRuns } from '../../../../src/core/forecast/new-nodes.js'
-import type { MoveFacts } from '../../../../src/core/forecast/old-nodes.js'
-import { DRAIN_MARK } from '../../../../src/core/model/drain-mark.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { StoredDrain } from '../../../../src/core/model/node-drain.js'
-import type { PodTemplate } from '../../../../src/core/model/pod-template.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aNode, aPod } from '../../../support/builders.js'
+} from '../../../../src/core/forecast/move-doubts.ts'
+import { withRuns } from '../../../../src/core/forecast/new-nodes.ts'
+import type { MoveFacts } from '../../../../src/core/forecast/old-nodes.ts'
+import { DRAIN_MARK } from '../../../../src/core/model/drain-mark.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { StoredDrain } from '../../../../src/core/model/node-drain.ts'
+import type { PodTemplate } from '../../../../src/core/model/pod-template.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
 
 const MOVE_SECONDS = 900
 const old = (more?: Partial<NodeRecord>): NodeRecord => aNode('w-1', { labels: { pool: 'old' }, ...more })

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { PlannedDrain } from '../../../../src/core/forecast/impact-facts.js'
-import { mayGetNode } from '../../../../src/core/forecast/pending-pods.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { aNode, aPod } from '../../../support/builders.js'
+import type { PlannedDrain } from '../../../../src/core/forecast/impact-facts.ts'
+import { mayGetNode } from '../../../../src/core/forecast/pending-pods.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
 
 const NO_ROOM = { whyNotReady: 'Unschedulable: 0/3 nodes are available: 3 Insufficient cpu' }
 const SIZE = { cpu: 2, memoryMiB: 4096 }

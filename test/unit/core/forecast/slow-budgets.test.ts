@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { slowBudgets } from '../../../../src/core/forecast/slow-budgets.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { budgetOf, podOf } from '../drain/full-nodes.js'
+import { slowBudgets } from '../../../../src/core/forecast/slow-budgets.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { budgetOf, podOf } from '../drain/full-nodes.ts'
 
 it.each([
   ['one pod at a time', 1, 120, ['at least 2h']],

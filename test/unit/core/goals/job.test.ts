@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest'
-import { toBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import type { RolloutFacts, Work } from '../../../../src/core/choice/work.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import type { GoalFacts } from '../../../../src/core/goals/goal.js'
-import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.js'
-import { withLimit } from '../../../../src/core/goals/selection.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { MachineType } from '../../../../src/core/model/machine.js'
-import { type Member, nameOf } from '../../../../src/core/model/member.js'
-import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
-import type { ClusterRecord, LastChange } from '../../../../src/core/model/record.js'
-import type { Job } from '../../../../src/core/model/spec.js'
-import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
+import { toBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import type { RolloutFacts, Work } from '../../../../src/core/choice/work.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import type { GoalFacts } from '../../../../src/core/goals/goal.ts'
+import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.ts'
+import { withLimit } from '../../../../src/core/goals/selection.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { MachineType } from '../../../../src/core/model/machine.ts'
+import { type Member, nameOf } from '../../../../src/core/model/member.ts'
+import { NO_SETTINGS } from '../../../../src/core/model/pool.ts'
+import type { ClusterRecord, LastChange } from '../../../../src/core/model/record.ts'
+import type { Job } from '../../../../src/core/model/spec.ts'
+import { quorumHoldups } from '../../../../src/core/safety/preflight.ts'
 import {
   aMachine,
   aNode,
@@ -26,7 +26,7 @@ import {
   someFacts,
   someSettings,
   withNeed,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const HOLDER = 'server/default/rollout/run'
 const WORKERS = ['w-1', 'w-2', 'w-3'].map((name) => aWorker(name, { node: { bootId: 'b1' } }))

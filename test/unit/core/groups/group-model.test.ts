@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { modelChange } from '../../../../src/core/groups/group-model.js'
-import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import { someSettings } from '../../../support/builders.js'
+import { modelChange } from '../../../../src/core/groups/group-model.ts'
+import type { PoolSettings } from '../../../../src/core/model/pool.ts'
+import { someSettings } from '../../../support/builders.ts'
 
 const MODEL = { offering: 'small', rootDiskGiB: 64, imageVersion: '1.30.1' }
 

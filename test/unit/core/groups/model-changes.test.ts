@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { sharedModelProblems } from '../../../../src/core/groups/model-changes.js'
-import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
-import { aWorker, inGroup } from '../../../support/builders.js'
+import { sharedModelProblems } from '../../../../src/core/groups/model-changes.ts'
+import { NO_SETTINGS } from '../../../../src/core/model/pool.ts'
+import { aWorker, inGroup } from '../../../support/builders.ts'
 
 const GROUP = { id: 'workers', model: { offering: 'small', rootDiskGiB: 64, imageVersion: '1.0.0' } }
 

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import { membership } from '../../../../src/core/cluster/membership.js'
-import { assessJob } from '../../../../src/core/goals/job.js'
-import { unknownHosts } from '../../../../src/core/hosts/host-problems.js'
-import { type BatchNode, START_POSITION } from '../../../../src/core/model/batch.js'
-import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { Job } from '../../../../src/core/model/spec.js'
-import { effectivePools, poolsInForce, withRolePools } from '../../../../src/core/pools/settings.js'
-import { whyUnhealthy } from '../../../../src/core/safety/health.js'
-import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
+import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import { membership } from '../../../../src/core/cluster/membership.ts'
+import { assessJob } from '../../../../src/core/goals/job.ts'
+import { unknownHosts } from '../../../../src/core/hosts/host-problems.ts'
+import { type BatchNode, START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { Job } from '../../../../src/core/model/spec.ts'
+import { effectivePools, poolsInForce, withRolePools } from '../../../../src/core/pools/settings.ts'
+import { whyUnhealthy } from '../../../../src/core/safety/health.ts'
+import { quorumHoldups } from '../../../../src/core/safety/preflight.ts'
 import {
   ACTED,
   aMachine,
@@ -22,7 +22,7 @@ import {
   OLD_KUBELET,
   onHost,
   someFacts,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const CONTROL = ['c-1', 'c-2', 'c-3']
 const PODS = { servers: { etcd: 'withNode', apiServer: 'withNode' } } as const

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { identityAmong } from '../../../../src/core/hosts/identity.js'
-import type { HostFacts } from '../../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { aNode, onHost } from '../../../support/builders.js'
+import { identityAmong } from '../../../../src/core/hosts/identity.ts'
+import type { HostFacts } from '../../../../src/core/model/machine.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { aNode, onHost } from '../../../support/builders.ts'
 
 const idsOf = (at: number) => ({ bootId: `boot-${at}`, osId: `os-${at}`, systemUuid: `uuid-${at}` })
 const CLONED = { osId: 'image', systemUuid: 'vendor' }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { type HostScope, keptReads, type SharedFacts } from '../../../../src/core/hosts/kept-reads.js'
-import { type Change, newChange } from '../../../../src/core/model/change.js'
-import type { HostFacts, Machine } from '../../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { ACTED, aMachine, aNode, FAILED, onHost } from '../../../support/builders.js'
+import { type HostScope, keptReads, type SharedFacts } from '../../../../src/core/hosts/kept-reads.ts'
+import { type Change, newChange } from '../../../../src/core/model/change.ts'
+import type { HostFacts, Machine } from '../../../../src/core/model/machine.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { ACTED, aMachine, aNode, FAILED, onHost } from '../../../support/builders.ts'
 
 const ID = 'worker/w-1'
 const INVENTORY = { name: 'hosts.ini', hosts: [{ name: 'w-1', host: { address: '192.0.2.1' } }] }

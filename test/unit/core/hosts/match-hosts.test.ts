@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { matchMachines } from '../../../../src/core/cluster/membership.js'
-import { aMachine, aNode, onHost } from '../../../support/builders.js'
+import { matchMachines } from '../../../../src/core/cluster/membership.ts'
+import { aMachine, aNode, onHost } from '../../../support/builders.ts'
 
 /** Each Node and each host is `name` or `name=address`. */
 it.each([

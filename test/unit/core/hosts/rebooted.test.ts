@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { hasRebooted } from '../../../../src/core/cluster/reach.js'
-import { newChange } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import { ACTED, aWorker, onHost } from '../../../support/builders.js'
+import { hasRebooted } from '../../../../src/core/cluster/reach.ts'
+import { newChange } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import { ACTED, aWorker, onHost } from '../../../support/builders.ts'
 
 it.each([
   ['has not rebooted if it has the boot id in the mark of its Node', 'b1', false],

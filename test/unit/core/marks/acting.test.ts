@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { removeActing, writeActing } from '../../../../src/core/marks/acting.js'
-import type { How } from '../../../../src/core/model/batch.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { removeActing, writeActing } from '../../../../src/core/marks/acting.ts'
+import type { How } from '../../../../src/core/model/batch.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   ACTED,
   ACTING,
@@ -11,8 +11,8 @@ import {
   CORDONED_BY_US,
   QUARANTINE,
   someMarks,
-} from '../../../support/builders.js'
-import { changedBy } from './changed.js'
+} from '../../../support/builders.ts'
+import { changedBy } from './changed.ts'
 
 const { rollout, token } = anAttempt()
 const OURS = { rollout, at: '2026-01-02T03:05:00Z' }

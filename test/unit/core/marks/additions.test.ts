@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS, additions, priors } from '../../../../src/core/marks/additions.js'
-import type { Added } from '../../../../src/core/model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS } from '../../../../src/core/model/node.js'
+import { ADDED_ANNOTATIONS, additions, priors } from '../../../../src/core/marks/additions.ts'
+import type { Added } from '../../../../src/core/model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS } from '../../../../src/core/model/node.ts'
 
 const [SCALE_DOWN = '', DISRUPT = ''] = ADDED_ANNOTATIONS
 const BOTH = { [SCALE_DOWN]: 'true', [DISRUPT]: 'true' }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { adopt, mayBeDone } from '../../../../src/core/marks/acting.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
-import { ACTED, aJob, aNode, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.js'
-import { changedBy } from './changed.js'
+import { adopt, mayBeDone } from '../../../../src/core/marks/acting.ts'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import { ACTED, aJob, aNode, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.ts'
+import { changedBy } from './changed.ts'
 
 it('CKS-24 a new run takes over the mark of the run before the workflow reset, and changes nothing else', () => {
   const node = aNode('w-1', { unschedulable: true, marks: CORDONED_BY_US })

@@ -4,10 +4,10 @@ import {
   failureAnnotation,
   MARK_KEYS,
   quarantineAnnotation,
-} from '../../../../src/core/marks/marks.js'
-import type { Marks } from '../../../../src/core/model/marks.js'
-import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
-import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.js'
+} from '../../../../src/core/marks/marks.ts'
+import type { Marks } from '../../../../src/core/model/marks.ts'
+import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.ts'
+import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.ts'
 
 /** Applies a change to the node. Returns the node as the API server would return it. */
 export function changed(node: NodeRecord, { unschedulable, labels, annotations }: NodeChange): NodeRecord {

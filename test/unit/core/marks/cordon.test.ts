@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
-import { cordon, cordonAgain } from '../../../../src/core/marks/cordon.js'
-import { undo } from '../../../../src/core/marks/undo.js'
-import type { How } from '../../../../src/core/model/batch.js'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.ts'
+import { cordon, cordonAgain } from '../../../../src/core/marks/cordon.ts'
+import { undo } from '../../../../src/core/marks/undo.ts'
+import type { How } from '../../../../src/core/model/batch.ts'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   aJob,
   aMachine,
@@ -13,9 +13,9 @@ import {
   CORDONED_BY_OTHERS,
   CORDONED_BY_US,
   someMarks,
-} from '../../../support/builders.js'
-import { NOTHING_RUNS } from '../../../support/offers.js'
-import { changedBy } from './changed.js'
+} from '../../../support/builders.ts'
+import { NOTHING_RUNS } from '../../../support/offers.ts'
+import { changedBy } from './changed.ts'
 
 const { rollout, run, token, at } = anAttempt()
 const OURS = { rollout, run, token, at }

@@ -5,10 +5,10 @@ import {
   emptyChange,
   endChange,
   isLeftByRollout,
-} from '../../../../src/core/marks/drain.js'
-import { DRAIN_MARK, drainMarkOf, filesLeftOn, isEmptied } from '../../../../src/core/model/drain-mark.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../../../../src/core/model/node.js'
-import { ACTED, aNode, anAttempt, CORDONED_BY_US, FAILED, someMarks } from '../../../support/builders.js'
+} from '../../../../src/core/marks/drain.ts'
+import { DRAIN_MARK, drainMarkOf, filesLeftOn, isEmptied } from '../../../../src/core/model/drain-mark.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../../../../src/core/model/node.ts'
+import { ACTED, aNode, anAttempt, CORDONED_BY_US, FAILED, someMarks } from '../../../support/builders.ts'
 
 const DISRUPT = 'karpenter.sh/do-not-disrupt'
 const SCALE_DOWN = 'cluster-autoscaler.kubernetes.io/scale-down-disabled'

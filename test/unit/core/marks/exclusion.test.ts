@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { isExcluded } from '../../../../src/core/drain/routes.js'
-import { writeActing } from '../../../../src/core/marks/acting.js'
-import { EXCLUDED, exclusionForBatch, exclusionForNotice } from '../../../../src/core/marks/exclusion.js'
-import { quarantine } from '../../../../src/core/marks/quarantine.js'
-import type { NoticeMark } from '../../../../src/core/model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as LABEL, type NodeRecord } from '../../../../src/core/model/node.js'
-import { endNoticeChange } from '../../../../src/core/notices/notice-mark.js'
-import { aJob, aNode, anAttempt, someMarks } from '../../../support/builders.js'
-import { changedBy } from './changed.js'
+import { isExcluded } from '../../../../src/core/drain/routes.ts'
+import { writeActing } from '../../../../src/core/marks/acting.ts'
+import { EXCLUDED, exclusionForBatch, exclusionForNotice } from '../../../../src/core/marks/exclusion.ts'
+import { quarantine } from '../../../../src/core/marks/quarantine.ts'
+import type { NoticeMark } from '../../../../src/core/model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as LABEL, type NodeRecord } from '../../../../src/core/model/node.ts'
+import { endNoticeChange } from '../../../../src/core/notices/notice-mark.ts'
+import { aJob, aNode, anAttempt, someMarks } from '../../../support/builders.ts'
+import { changedBy } from './changed.ts'
 
 const added = { labels: { [LABEL]: null }, annotations: {} }
 const attempt = anAttempt({ added })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { markFailed } from '../../../../src/core/marks/outcome.js'
-import type { Baseline } from '../../../../src/core/model/batch.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { markFailed } from '../../../../src/core/marks/outcome.ts'
+import type { Baseline } from '../../../../src/core/model/batch.ts'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   ACTED,
   aJob,
@@ -12,8 +12,8 @@ import {
   FAILED,
   FAILURE,
   someMarks,
-} from '../../../support/builders.js'
-import { changedBy } from './changed.js'
+} from '../../../support/builders.ts'
+import { changedBy } from './changed.ts'
 
 const { step, reason, machine, at, rollout } = FAILURE
 const FAILED_STEP = { step, reason, machine }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { whyMarked } from '../../../../src/core/marks/marked-nodes.js'
-import type { Marks } from '../../../../src/core/model/marks.js'
-import { releaseDecision } from '../../../../src/core/safety/release.js'
-import { ACTED, aMachine, aNode, CORDONED_BY_US, FAILED, QUARANTINE } from '../../../support/builders.js'
+import { whyMarked } from '../../../../src/core/marks/marked-nodes.ts'
+import type { Marks } from '../../../../src/core/model/marks.ts'
+import { releaseDecision } from '../../../../src/core/safety/release.ts'
+import { ACTED, aMachine, aNode, CORDONED_BY_US, FAILED, QUARANTINE } from '../../../support/builders.ts'
 
 const OURS = QUARANTINE.rollout
 const OTHER = 'localhost:7233/default/cluster-rollout/prod/run-2'

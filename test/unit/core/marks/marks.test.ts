@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.ts'
 import {
   actingAnnotation,
   attemptAnnotation,
@@ -7,12 +7,12 @@ import {
   failureAnnotation,
   MARK_KEYS,
   ownCordonMark,
-} from '../../../../src/core/marks/marks.js'
-import type { AttemptMark, Marks } from '../../../../src/core/model/marks.js'
-import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../../src/core/model/node.js'
-import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.js'
-import { aNode } from '../../../support/builders.js'
+} from '../../../../src/core/marks/marks.ts'
+import type { AttemptMark, Marks } from '../../../../src/core/model/marks.ts'
+import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../../src/core/model/node.ts'
+import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.ts'
+import { aNode } from '../../../support/builders.ts'
 
 const [SCALE_DOWN = '', DISRUPT = ''] = ADDED_ANNOTATIONS
 /** The labels and annotations that noderoll sets on a node while it works on that node. */

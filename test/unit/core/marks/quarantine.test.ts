@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
-import { backToQuarantineChange, quarantine } from '../../../../src/core/marks/quarantine.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE, type NodeRecord } from '../../../../src/core/model/node.js'
-import { ACTED, aNode, anAttempt, CORDONED_BY_OTHERS, CORDONED_BY_US, QUARANTINE } from '../../../support/builders.js'
-import { changed, changedBy } from './changed.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.ts'
+import { backToQuarantineChange, quarantine } from '../../../../src/core/marks/quarantine.ts'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE, type NodeRecord } from '../../../../src/core/model/node.ts'
+import { ACTED, aNode, anAttempt, CORDONED_BY_OTHERS, CORDONED_BY_US, QUARANTINE } from '../../../support/builders.ts'
+import { changed, changedBy } from './changed.ts'
 
 const { token } = anAttempt()
 const [SCALE_DOWN = '', DISRUPT = ''] = ADDED_ANNOTATIONS

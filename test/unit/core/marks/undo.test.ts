@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { type Undo, undo, undoMachine } from '../../../../src/core/marks/undo.js'
-import type { Baseline, How } from '../../../../src/core/model/batch.js'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
+import { type Undo, undo, undoMachine } from '../../../../src/core/marks/undo.ts'
+import type { Baseline, How } from '../../../../src/core/model/batch.ts'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.ts'
 import {
   ACTED,
   ACTING,
@@ -15,8 +15,8 @@ import {
   FAILURE,
   QUARANTINE,
   someMarks,
-} from '../../../support/builders.js'
-import { changed } from './changed.js'
+} from '../../../support/builders.ts'
+import { changed } from './changed.ts'
 
 const ADDED = { labels: {}, annotations: {} }
 const OF_ANOTHER = someMarks({ bootId: 'b1', attempt: anAttempt({ token: 'token-2' }) })

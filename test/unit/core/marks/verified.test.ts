@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
-import { keepCordoned, returnToService } from '../../../../src/core/marks/outcome.js'
-import type { Baseline, How } from '../../../../src/core/model/batch.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.ts'
+import { keepCordoned, returnToService } from '../../../../src/core/marks/outcome.ts'
+import type { Baseline, How } from '../../../../src/core/model/batch.ts'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   ACTED,
   aJob,
@@ -11,8 +11,8 @@ import {
   CORDONED_BY_OTHERS,
   CORDONED_BY_US,
   someMarks,
-} from '../../../support/builders.js'
-import { changedBy } from './changed.js'
+} from '../../../support/builders.ts'
+import { changedBy } from './changed.ts'
 
 const { rollout, run, at } = anAttempt()
 const OURS = { rollout, run, at }

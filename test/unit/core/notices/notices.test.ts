@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { mergePatch } from '../../../../simulation/kubernetes/patches/merge-patch.js'
-import { cordon } from '../../../../src/core/marks/cordon.js'
-import { clearMarksChange } from '../../../../src/core/marks/marks.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
-import { mayApprove, NOTICE_MARK, type Notice } from '../../../../src/core/model/notice.js'
-import { graceWithin, policyForNotice } from '../../../../src/core/notices/notice-drain.js'
-import { approvalChange, cordonForNotice, endNoticeChange } from '../../../../src/core/notices/notice-mark.js'
-import { whyControlPlaneNeeds } from '../../../../src/core/notices/notice-quorum.js'
-import { isEvicted, needsRun, whyNotOver } from '../../../../src/core/notices/notice-state.js'
-import { isUnavailable } from '../../../../src/core/pools/budget.js'
-import { brokenNodes } from '../../../../src/core/safety/health.js'
-import { holdups, quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import { isInService } from '../../../../src/core/strategies/replace/replace-pool.js'
-import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.js'
+import { mergePatch } from '../../../../simulation/kubernetes/patches/merge-patch.ts'
+import { cordon } from '../../../../src/core/marks/cordon.ts'
+import { clearMarksChange } from '../../../../src/core/marks/marks.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.ts'
+import { mayApprove, NOTICE_MARK, type Notice } from '../../../../src/core/model/notice.ts'
+import { graceWithin, policyForNotice } from '../../../../src/core/notices/notice-drain.ts'
+import { approvalChange, cordonForNotice, endNoticeChange } from '../../../../src/core/notices/notice-mark.ts'
+import { whyControlPlaneNeeds } from '../../../../src/core/notices/notice-quorum.ts'
+import { isEvicted, needsRun, whyNotOver } from '../../../../src/core/notices/notice-state.ts'
+import { isUnavailable } from '../../../../src/core/pools/budget.ts'
+import { brokenNodes } from '../../../../src/core/safety/health.ts'
+import { holdups, quorumHoldups } from '../../../../src/core/safety/preflight.ts'
+import { isInService } from '../../../../src/core/strategies/replace/replace-pool.ts'
+import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.ts'
 import {
   aBatch,
   aBatchNode,
@@ -27,8 +27,8 @@ import {
   FAILURE,
   LARGE,
   someMarks,
-} from '../../../support/builders.js'
-import { NOTHING_RUNS } from '../../../support/offers.js'
+} from '../../../support/builders.ts'
+import { NOTHING_RUNS } from '../../../support/offers.ts'
 
 const NOW = Date.parse('2030-01-01T12:00:00Z')
 const SOON = '2030-01-01T12:01:00Z'

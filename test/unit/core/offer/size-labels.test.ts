@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { sizeLabelsFor, whyLabelsStay } from '../../../../src/core/offer/size-labels.js'
-import { aNode, aPod } from '../../../support/builders.js'
+import { sizeLabelsFor, whyLabelsStay } from '../../../../src/core/offer/size-labels.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
 
 const [KEY, BETA] = ['node.kubernetes.io/instance-type', 'beta.kubernetes.io/instance-type']
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { Crash, PodRecord } from '../../../../src/core/model/pods.js'
-import { offerOf } from '../../../../src/core/offer/offer-of-node.js'
-import { crashingStaticPods } from '../../../../src/core/offer/static-crashes.js'
-import { timingOf } from '../../../../src/core/workloads/pod-health.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aMachine, aNode, aPod } from '../../../support/builders.js'
+import type { Crash, PodRecord } from '../../../../src/core/model/pods.ts'
+import { offerOf } from '../../../../src/core/offer/offer-of-node.ts'
+import { crashingStaticPods } from '../../../../src/core/offer/static-crashes.ts'
+import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aMachine, aNode, aPod } from '../../../support/builders.ts'
 
 /** The change opened 1,000 s ago. */
 const WATCH = { ...timingOf(DEFAULT_POLICY), nowMs: 1_000_000 }

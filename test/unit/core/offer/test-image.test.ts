@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { testImageRefusals } from '../../../../src/core/offer/test-image.js'
-import { request, specOf } from '../../spec/requests.js'
+import { testImageRefusals } from '../../../../src/core/offer/test-image.ts'
+import { request, specOf } from '../../spec/requests.ts'
 
 it.each([
   ['https://registry.example.com/busybox:1.36', ['write registry.example.com/busybox:1.36']],

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { impact } from '../../../../src/core/findings/effects.js'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { applicationLines } from '../../../../src/core/outages/application-lines.js'
-import { OutageLog } from '../../../../src/core/outages/outage-log.js'
-import { newsAfter, type OutageSums, outagesOf, withNews } from '../../../../src/core/outages/outage-sums.js'
-import { aPod } from '../../../support/builders.js'
+import { impact } from '../../../../src/core/findings/effects.ts'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { applicationLines } from '../../../../src/core/outages/application-lines.ts'
+import { OutageLog } from '../../../../src/core/outages/outage-log.ts'
+import { newsAfter, type OutageSums, outagesOf, withNews } from '../../../../src/core/outages/outage-sums.ts'
+import { aPod } from '../../../support/builders.ts'
 
 const READY = { ready: true }
 const STARTS = { ready: false }

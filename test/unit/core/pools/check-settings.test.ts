@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
 import {
   cannotProve,
   checkSettings,
   dueSettings,
   type SettingsFacts,
-} from '../../../../src/core/goals/check-settings.js'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import type { EffectivePool } from '../../../../src/core/pools/settings.js'
+} from '../../../../src/core/goals/check-settings.ts'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { PoolSettings } from '../../../../src/core/model/pool.ts'
+import type { EffectivePool } from '../../../../src/core/pools/settings.ts'
 import {
   aControl,
   aGroup,
@@ -21,7 +21,7 @@ import {
   several,
   someSettings,
   withNeed,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 /** A pool whose settings the spec changes. */
 function asking(name: string, asked: Partial<PoolSettings>, previous: Partial<PoolSettings> = {}): EffectivePool {

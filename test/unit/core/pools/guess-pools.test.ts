@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { guessWorkerPools } from '../../../../src/core/pools/guess-pools.js'
-import { aMachine, aNode } from '../../../support/builders.js'
+import { guessWorkerPools } from '../../../../src/core/pools/guess-pools.ts'
+import { aMachine, aNode } from '../../../support/builders.ts'
 
 const BY_SIZE = ['worker-pool-1', 'worker']
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { offeringsToTry } from '../../../../src/core/model/batch.js'
-import { aBatchNode, aWorker, someSettings } from '../../../support/builders.js'
+import { offeringsToTry } from '../../../../src/core/model/batch.ts'
+import { aBatchNode, aWorker, someSettings } from '../../../support/builders.ts'
 
 describe('the offerings with which noderoll starts a machine', () => {
   it.each<[string, readonly string[] | null, (string | null)[]]>([

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { NO_SETTINGS, type PoolSettings, type PoolSpec } from '../../../../src/core/model/pool.js'
-import type { StoredPool } from '../../../../src/core/model/record.js'
-import { effectivePools, poolsInForce, poolsToStore, settingsOfToday } from '../../../../src/core/pools/settings.js'
-import { aControl, aGroup, aMachine, aRecord, aWorker, someSettings } from '../../../support/builders.js'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { NO_SETTINGS, type PoolSettings, type PoolSpec } from '../../../../src/core/model/pool.ts'
+import type { StoredPool } from '../../../../src/core/model/record.ts'
+import { effectivePools, poolsInForce, poolsToStore, settingsOfToday } from '../../../../src/core/pools/settings.ts'
+import { aControl, aGroup, aMachine, aRecord, aWorker, someSettings } from '../../../support/builders.ts'
 
 function asked(name: string, settings: Partial<PoolSettings> = {}, more: Partial<PoolSpec> = {}): PoolSpec {
   return {

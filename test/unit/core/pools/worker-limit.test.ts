@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import { EMPTY_RECORD } from '../../../../src/core/model/record.js'
-import { effectivePools } from '../../../../src/core/pools/settings.js'
-import { withWorkerLimit } from '../../../../src/core/pools/worker-limit.js'
-import { rulesOf } from '../../../../src/core/strategies/rules.js'
-import { parseRollout } from '../../../../src/spec/parse.js'
-import { aMachine, aWorker, OLD_KUBELET, onHost, several } from '../../../support/builders.js'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import { EMPTY_RECORD } from '../../../../src/core/model/record.ts'
+import { effectivePools } from '../../../../src/core/pools/settings.ts'
+import { withWorkerLimit } from '../../../../src/core/pools/worker-limit.ts'
+import { rulesOf } from '../../../../src/core/strategies/rules.ts'
+import { parseRollout } from '../../../../src/spec/parse.ts'
+import { aMachine, aWorker, OLD_KUBELET, onHost, several } from '../../../support/builders.ts'
 
 const TARGET = { cluster: 'prod', kubernetes: { inCluster: true }, machines: { provider: 'ssh' }, rollout: true }
 const VMS = several(10, aWorker, 'w')

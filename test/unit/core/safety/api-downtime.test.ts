@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { cannotLoseANode } from '../../../../src/core/cluster/quorum.js'
-import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.js'
-import type { MachineType } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { stopsTheApi, withApiDowntime, wouldConsentHelp } from '../../../../src/core/safety/api-downtime.js'
-import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import { aBatchNode, aControl, aNode, anEtcd, aVoter, etcdOf, several } from '../../../support/builders.js'
+import { cannotLoseANode } from '../../../../src/core/cluster/quorum.ts'
+import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.ts'
+import type { MachineType } from '../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { stopsTheApi, withApiDowntime, wouldConsentHelp } from '../../../../src/core/safety/api-downtime.ts'
+import { quorumHoldups } from '../../../../src/core/safety/preflight.ts'
+import { aBatchNode, aControl, aNode, anEtcd, aVoter, etcdOf, several } from '../../../support/builders.ts'
 
 const accepted = (members: readonly Member[]): readonly Member[] =>
   withApiDowntime(members, { acceptApiDowntime: true })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { whyNoQuorum } from '../../../../src/core/cluster/quorum.js'
-import type { EtcdView } from '../../../../src/core/model/etcd.js'
-import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../../../src/core/safety/etcd-view.js'
-import { aVoter, etcdOf } from '../../../support/builders.js'
+import { whyNoQuorum } from '../../../../src/core/cluster/quorum.ts'
+import type { EtcdView } from '../../../../src/core/model/etcd.ts'
+import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../../../src/core/safety/etcd-view.ts'
+import { aVoter, etcdOf } from '../../../support/builders.ts'
 
 describe('the etcd member list', () => {
   it('CKS-13 is treated as unknown if two node names lead to the same member', () => {

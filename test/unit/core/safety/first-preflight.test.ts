@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { planRollout } from '../../../../src/core/choice/plan.js'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { firstHoldups } from '../../../../src/core/safety/first-preflight.js'
-import { aWorker, several, someFacts } from '../../../support/builders.js'
+import { planRollout } from '../../../../src/core/choice/plan.ts'
+import { sayFinding } from '../../../../src/core/findings/finding.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { firstHoldups } from '../../../../src/core/safety/first-preflight.ts'
+import { aWorker, several, someFacts } from '../../../support/builders.ts'
 
 const unready = aWorker('w-9', { machine: { offering: 'large' }, node: { ready: 'notReady' } })
 

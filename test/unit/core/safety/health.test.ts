@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { EtcdView } from '../../../../src/core/model/etcd.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { brokenNodes, capacityOf, whyUnhealthy } from '../../../../src/core/safety/health.js'
+import type { EtcdView } from '../../../../src/core/model/etcd.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { brokenNodes, capacityOf, whyUnhealthy } from '../../../../src/core/safety/health.ts'
 import {
   aControl,
   aMachine,
@@ -14,7 +14,7 @@ import {
   etcdOf,
   several,
   someMarks,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const down = (name: string) => aVoter(name, { health: 'unhealthy' })
 

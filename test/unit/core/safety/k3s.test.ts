@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { cannotLoseANode, expectedVoters } from '../../../../src/core/cluster/quorum.js'
-import type { EtcdView } from '../../../../src/core/model/etcd.js'
-import type { ClusterNodes } from '../../../../src/core/model/member.js'
-import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import { otherVersions, upgradeProblems } from '../../../../src/core/tasks/versions.js'
-import { taskField, taskProblems, toTask } from '../../../../src/spec/task.js'
-import { aBatchNode, aControl, aVoter, etcdOf, onHost, several } from '../../../support/builders.js'
+import { cannotLoseANode, expectedVoters } from '../../../../src/core/cluster/quorum.ts'
+import type { EtcdView } from '../../../../src/core/model/etcd.ts'
+import type { ClusterNodes } from '../../../../src/core/model/member.ts'
+import { quorumHoldups } from '../../../../src/core/safety/preflight.ts'
+import { otherVersions, upgradeProblems } from '../../../../src/core/tasks/versions.ts'
+import { taskField, taskProblems, toTask } from '../../../../src/spec/task.ts'
+import { aBatchNode, aControl, aVoter, etcdOf, onHost, several } from '../../../support/builders.ts'
 
 const K3S = { kubeletVersion: 'v1.34.3+k3s2' }
 const servers = (count: number, more: Parameters<typeof aControl>[1] = { node: K3S }): ClusterNodes => ({

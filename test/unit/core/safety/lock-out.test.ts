@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
-import { type LockOutFacts, lockingPods, spareFor } from '../../../../src/core/safety/lock-out.js'
-import { namespaceBehind, type ServiceNames } from '../../../../src/core/safety/service-names.js'
-import { aNode, aPod } from '../../../support/builders.js'
-import { withoutPauses } from '../../../support/without-pauses.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import { type LockOutFacts, lockingPods, spareFor } from '../../../../src/core/safety/lock-out.ts'
+import { namespaceBehind, type ServiceNames } from '../../../../src/core/safety/service-names.ts'
+import { aNode, aPod } from '../../../support/builders.ts'
+import { withoutPauses } from '../../../support/without-pauses.ts'
 
 function aService(namespace: string, name: string, more: Partial<ServiceNames> = {}): ServiceNames {
   return { namespace, name, clusterIps: [], externalAddresses: [], aliasOf: null, hasSelector: true, ...more }

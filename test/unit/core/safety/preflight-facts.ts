@@ -1,6 +1,6 @@
-import type { Batch, RunningNode } from '../../../../src/core/model/batch.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { holdups, type PreflightFacts } from '../../../../src/core/safety/preflight.js'
+import type { Batch, RunningNode } from '../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { holdups, type PreflightFacts } from '../../../../src/core/safety/preflight.ts'
 
 /**
  * Returns the facts for a preflight check. A batch of workers needs only `members`, so etcd and the API servers are

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { BatchNode } from '../../../../src/core/model/batch.js'
-import type { EtcdMember, Health } from '../../../../src/core/model/etcd.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { type PreflightFacts, quorumHoldups } from '../../../../src/core/safety/preflight.js'
+import type { BatchNode } from '../../../../src/core/model/batch.ts'
+import type { EtcdMember, Health } from '../../../../src/core/model/etcd.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { type PreflightFacts, quorumHoldups } from '../../../../src/core/safety/preflight.ts'
 import {
   aBatch,
   aBatchNode,
@@ -15,8 +15,8 @@ import {
   etcdOf,
   onHost,
   several,
-} from '../../../support/builders.js'
-import { facts, preflight } from './preflight-facts.js'
+} from '../../../support/builders.ts'
+import { facts, preflight } from './preflight-facts.ts'
 
 const OK: Health = { kind: 'ok' }
 const [one, _two, _three] = [aWorker('w-1'), aWorker('w-2'), aWorker('w-3')]

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { How } from '../../../../src/core/model/batch.js'
-import type { Health } from '../../../../src/core/model/etcd.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { nodeHoldups } from '../../../../src/core/safety/preflight.js'
+import type { How } from '../../../../src/core/model/batch.ts'
+import type { Health } from '../../../../src/core/model/etcd.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { nodeHoldups } from '../../../../src/core/safety/preflight.ts'
 import {
   ACTED,
   aBatch,
@@ -16,8 +16,8 @@ import {
   etcdOf,
   onHost,
   several,
-} from '../../../support/builders.js'
-import { facts, preflight } from './preflight-facts.js'
+} from '../../../support/builders.ts'
+import { facts, preflight } from './preflight-facts.ts'
 
 const isRunning = ({ machine, pool }: Member) => ({
   machineId: machine.id,

@@ -7,11 +7,11 @@ import {
   unsettled,
   whyDown,
   whyNoQuorum,
-} from '../../../../src/core/cluster/quorum.js'
-import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.js'
-import type { HostFacts, Machine } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+} from '../../../../src/core/cluster/quorum.ts'
+import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.ts'
+import type { HostFacts, Machine } from '../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   aControl,
   aMachine,
@@ -22,7 +22,7 @@ import {
   etcdOf,
   onHost,
   several,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const DOWN: Record<string, Partial<EtcdMember>> = {
   unhealthy: { health: 'unhealthy' },

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import type { Marks } from '../../../../src/core/model/marks.js'
-import { NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { bootedSince, recoveryOf } from '../../../../src/core/safety/recovery.js'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import type { Marks } from '../../../../src/core/model/marks.ts'
+import { NO_MARKS } from '../../../../src/core/model/marks.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { bootedSince, recoveryOf } from '../../../../src/core/safety/recovery.ts'
 import {
   ACTED,
   ACTING,
@@ -15,7 +15,7 @@ import {
   CORDONED_BY_US,
   FAILED,
   someMarks,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 describe('the recovery of a stopped or marked node', () => {
   const off: Partial<Machine> = { power: 'stopped' }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { NodeRecord, Readiness } from '../../../../src/core/model/node.js'
-import { releaseDecision } from '../../../../src/core/safety/release.js'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.ts'
+import type { NodeRecord, Readiness } from '../../../../src/core/model/node.ts'
+import { releaseDecision } from '../../../../src/core/safety/release.ts'
 import {
   ACTED,
   ACTING,
@@ -15,7 +15,7 @@ import {
   FAILURE,
   QUARANTINE,
   someMarks,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const SIZE = { cpu: 2, memoryMiB: 4096 }
 const BEFORE = { taints: [], node: SIZE, machine: SIZE }

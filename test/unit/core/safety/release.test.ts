@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { ClusterRecord } from '../../../../src/core/model/record.js'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import type { ClusterRecord } from '../../../../src/core/model/record.ts'
 import {
   endRecord,
   isUnfinished,
@@ -8,8 +8,8 @@ import {
   type OutcomeToStore,
   releaseDecision,
   releaseDecisions,
-} from '../../../../src/core/safety/release.js'
-import { ACTING, aMachine, aNode, anAttempt, aRecord, CORDONED_BY_US, someMarks } from '../../../support/builders.js'
+} from '../../../../src/core/safety/release.ts'
+import { ACTING, aMachine, aNode, anAttempt, aRecord, CORDONED_BY_US, someMarks } from '../../../support/builders.ts'
 
 const GROUP = { wanted: 3, capacity: 4, writes: [], removing: [], machines: [] }
 

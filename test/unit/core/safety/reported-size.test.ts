@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Size } from '../../../../src/core/model/machine.js'
-import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
-import { cpuWarnings, whyOldSize } from '../../../../src/core/offer/reported-size.js'
-import { whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.js'
-import { aMachine, aNode } from '../../../support/builders.js'
+import type { Size } from '../../../../src/core/model/machine.ts'
+import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.ts'
+import { cpuWarnings, whyOldSize } from '../../../../src/core/offer/reported-size.ts'
+import { whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.ts'
+import { aMachine, aNode } from '../../../support/builders.ts'
 
 it.each([
   ['a kernel that caps the memory', 960, 1024, 1143, 4096, true],

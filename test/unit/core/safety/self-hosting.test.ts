@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { outOfDate } from '../../../../src/core/choice/work.js'
+import { outOfDate } from '../../../../src/core/choice/work.ts'
 import {
   ownNodes,
   type PodPlace,
   type SelfHosting,
   selfHostingProblems,
-} from '../../../../src/core/safety/self-hosting.js'
-import { aWorker, someFacts } from '../../../support/builders.js'
+} from '../../../../src/core/safety/self-hosting.ts'
+import { aWorker, someFacts } from '../../../support/builders.ts'
 
 const MEMBERS = [aWorker('w-1'), aWorker('w-2')]
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { isUnsure, type PreflightFacts } from '../../../../src/core/safety/preflight.js'
-import { aVoter, etcdOf } from '../../../support/builders.js'
+import { isUnsure, type PreflightFacts } from '../../../../src/core/safety/preflight.ts'
+import { aVoter, etcdOf } from '../../../support/builders.ts'
 
 const SURE: PreflightFacts = {
   members: [],

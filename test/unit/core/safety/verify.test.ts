@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { BatchNode } from '../../../../src/core/model/batch.js'
-import type { Machine, StrategyName } from '../../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import type { BatchNode } from '../../../../src/core/model/batch.ts'
+import type { Machine, StrategyName } from '../../../../src/core/model/machine.ts'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import {
   type Expected,
   isSameMachine,
@@ -11,7 +11,7 @@ import {
   rootFsNotGrown,
   type VerifyFacts,
   whyNotBack,
-} from '../../../../src/core/safety/verify.js'
+} from '../../../../src/core/safety/verify.ts'
 import {
   aJob,
   aMachine,
@@ -22,7 +22,7 @@ import {
   OLD_KUBELET,
   onHost,
   someSettings,
-} from '../../../support/builders.js'
+} from '../../../support/builders.ts'
 
 const WORKER: Expected = { bootId: 'b1', settings: LARGE, needsNode: true, name: 'n' }
 const CONTROL = WORKER

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { releaseDecision } from '../../../../src/core/safety/release.js'
-import { rulesOf } from '../../../../src/core/strategies/rules.js'
-import { ACTED, aWorker, CORDONED_BY_US, inGroup } from '../../../support/builders.js'
+import { releaseDecision } from '../../../../src/core/safety/release.ts'
+import { rulesOf } from '../../../../src/core/strategies/rules.ts'
+import { ACTED, aWorker, CORDONED_BY_US, inGroup } from '../../../support/builders.ts'
 
 const REIMAGE = { group: inGroup({ updatesBy: 'reimage' }) }
 

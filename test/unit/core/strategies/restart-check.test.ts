@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { mustCheckBefore } from '../../../../src/core/strategies/services/restart-check.js'
+import { mustCheckBefore } from '../../../../src/core/strategies/services/restart-check.ts'
 
 it.each([
   ['the first service', 'kube-scheduler', false, true],

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { sayDifference } from '../../../../src/core/model/difference.js'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import { comparableGroups } from '../../../../src/core/pools/affinity-groups.js'
-import { differences } from '../../../../src/core/pools/differences.js'
-import { aGroup, aMachine, someSettings } from '../../../support/builders.js'
+import { sayDifference } from '../../../../src/core/model/difference.ts'
+import type { Machine } from '../../../../src/core/model/machine.ts'
+import type { PoolSettings } from '../../../../src/core/model/pool.ts'
+import { comparableGroups } from '../../../../src/core/pools/affinity-groups.ts'
+import { differences } from '../../../../src/core/pools/differences.ts'
+import { aGroup, aMachine, someSettings } from '../../../support/builders.ts'
 
 describe('the comparison of a machine with the settings of its pool', () => {
   const spread: Partial<Machine> = { affinityGroups: [aGroup('spread'), aGroup('near')] }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { nextBatch } from '../../../../src/core/choice/next-batch.js'
-import { undoMachine } from '../../../../src/core/marks/undo.js'
-import { START_POSITION } from '../../../../src/core/model/batch.js'
-import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import { holdups } from '../../../../src/core/safety/preflight.js'
-import { clusterVersions } from '../../../../src/core/strategies/services/cluster-versions.js'
-import { type HealthySince, judgeHealth } from '../../../../src/core/strategies/services/health.js'
-import { batchSizes, hostsAtOnce } from '../../../../src/core/strategies/services/serial.js'
-import { skewProblems } from '../../../../src/core/strategies/services/version-skew.js'
-import { services } from '../../../../src/core/strategies/services.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.ts'
+import { undoMachine } from '../../../../src/core/marks/undo.ts'
+import { START_POSITION } from '../../../../src/core/model/batch.ts'
+import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { holdups } from '../../../../src/core/safety/preflight.ts'
+import { clusterVersions } from '../../../../src/core/strategies/services/cluster-versions.ts'
+import { type HealthySince, judgeHealth } from '../../../../src/core/strategies/services/health.ts'
+import { batchSizes, hostsAtOnce } from '../../../../src/core/strategies/services/serial.ts'
+import { skewProblems } from '../../../../src/core/strategies/services/version-skew.ts'
+import { services } from '../../../../src/core/strategies/services.ts'
 import {
   ACTED,
   aBatch,
@@ -21,8 +21,8 @@ import {
   OLD_KUBELET,
   onHost,
   someFacts,
-} from '../../../support/builders.js'
-import { next } from '../choice/next-batch-words.js'
+} from '../../../support/builders.ts'
+import { next } from '../choice/next-batch-words.ts'
 
 function aHost(role: MachineType, name: string, host: Partial<HostFacts> = {}, changes: Partial<Machine> = {}): Member {
   const machine = { id: `${role}/${name}`, host: onHost({ role, behind: [OLD_KUBELET], ...host }), ...changes }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { Marks } from '../../../../src/core/model/marks.js'
-import { task } from '../../../../src/core/strategies/task.js'
-import { anAttempt, aWorker, someMarks } from '../../../support/builders.js'
+import type { Marks } from '../../../../src/core/model/marks.ts'
+import { task } from '../../../../src/core/strategies/task.ts'
+import { anAttempt, aWorker, someMarks } from '../../../support/builders.ts'
 
 it.each([
   ['stays cordoned while it is not selected', 'task', false, false, 'leave'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { answerIn, detailsIn } from '../../../../src/core/tasks/answer.js'
+import { answerIn, detailsIn } from '../../../../src/core/tasks/answer.ts'
 
 it.each([
   [0, 'current', 'current', ''],

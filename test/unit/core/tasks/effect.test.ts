@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { forOnePayload, MOST_EARLIER_HOSTS, packagesBetween } from '../../../../src/core/tasks/effect.js'
-import { effectIn } from '../../../../src/providers/ssh/tasks/effect.js'
+import { forOnePayload, MOST_EARLIER_HOSTS, packagesBetween } from '../../../../src/core/tasks/effect.ts'
+import { effectIn } from '../../../../src/providers/ssh/tasks/effect.ts'
 
 const KERNELS = '-boot a\n-kernel 6.1\n+boot b\n+kernel 6.2\n'
 const linesOf = (count: number, version: string): string[] =>

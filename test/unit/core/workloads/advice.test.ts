@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { type Occasion, warningsAfter } from '../../../../src/core/workloads/waiting.js'
-import { EVICTED, fails, judged, LATE, OPERATED, PENDING, type Pod, type Situation, starts, V2 } from './situations.js'
+import { type Occasion, warningsAfter } from '../../../../src/core/workloads/waiting.ts'
+import { EVICTED, fails, judged, LATE, OPERATED, PENDING, type Pod, type Situation, starts, V2 } from './situations.ts'
 
 const RAN: Pod = { ...V2, wasReady: true }
 

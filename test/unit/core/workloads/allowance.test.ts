@@ -5,8 +5,8 @@ import {
   hasRecovered,
   holdsRollout,
   maySpare,
-} from '../../../../src/core/workloads/allowance.js'
-import { DEFAULT_POLICY, templateOf } from '../../../../src/core/workloads/workload.js'
+} from '../../../../src/core/workloads/allowance.ts'
+import { DEFAULT_POLICY, templateOf } from '../../../../src/core/workloads/workload.ts'
 import {
   AGENT,
   AROUND,
@@ -28,7 +28,7 @@ import {
   UNPROBED,
   V2,
   WEB,
-} from './situations.js'
+} from './situations.ts'
 
 const OWN = on('old-1')
 const UNSEEN: Pod = { ...PENDING, whyNotReady: null }

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { Baseline } from '../../../../src/core/model/baseline.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import { afterLook, emptyBaseline } from '../../../../src/core/workloads/baseline.js'
-import { pastsIn } from '../../../../src/core/workloads/past.js'
-import { memoryOf } from '../../../../src/core/workloads/scope.js'
-import { AGENT, DB, EVICTED, judged, LOOPS, OPERATED, PENDING, type Pod, RESTARTED, V2, WEB } from './situations.js'
+import type { Baseline } from '../../../../src/core/model/baseline.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import { afterLook, emptyBaseline } from '../../../../src/core/workloads/baseline.ts'
+import { pastsIn } from '../../../../src/core/workloads/past.ts'
+import { memoryOf } from '../../../../src/core/workloads/scope.ts'
+import { AGENT, DB, EVICTED, judged, LOOPS, OPERATED, PENDING, type Pod, RESTARTED, V2, WEB } from './situations.ts'
 
 const NODES = ['new-1', 'new-2', 'old-1', 'old-2', 'busy']
 const STATES = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { MOST_RUNNING } from '../../../../src/core/model/baseline.js'
-import { type Change, newChange } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
+import { MOST_RUNNING } from '../../../../src/core/model/baseline.ts'
+import { type Change, newChange } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
 import {
   afterAcceptance,
   afterLook,
@@ -10,11 +10,11 @@ import {
   hasRested,
   withFirstLook,
   withNewcomers,
-} from '../../../../src/core/workloads/baseline.js'
-import { pastsIn } from '../../../../src/core/workloads/past.js'
-import { memoryOf, needsJudgement } from '../../../../src/core/workloads/scope.js'
-import { aWorker } from '../../../support/builders.js'
-import { podOf } from '../drain/full-nodes.js'
+} from '../../../../src/core/workloads/baseline.ts'
+import { pastsIn } from '../../../../src/core/workloads/past.ts'
+import { memoryOf, needsJudgement } from '../../../../src/core/workloads/scope.ts'
+import { aWorker } from '../../../support/builders.ts'
+import { podOf } from '../drain/full-nodes.ts'
 import {
   AROUND,
   DB,
@@ -30,7 +30,7 @@ import {
   starts,
   V2,
   WEB,
-} from './situations.js'
+} from './situations.ts'
 
 const AT = new Date(0).toISOString()
 const EMPTY = emptyBaseline(AT, 4)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Cause } from '../../../../src/core/workloads/causes.js'
-import type { Verdict } from '../../../../src/core/workloads/judgement.js'
+import type { Cause } from '../../../../src/core/workloads/causes.ts'
+import type { Verdict } from '../../../../src/core/workloads/judgement.ts'
 import {
   AGENT,
   BUSY,
@@ -17,7 +17,7 @@ import {
   type Situation,
   starts,
   V2,
-} from './situations.js'
+} from './situations.ts'
 
 type Row = [string, Pod[], Situation, Verdict, Cause[]]
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withEvictions } from '../../../../src/core/workloads/evictions.js'
+import { withEvictions } from '../../../../src/core/workloads/evictions.ts'
 
 const first = { id: 'Deployment shop/web', ready: 3, wanted: 3, revision: '1', atMs: 1 }
 

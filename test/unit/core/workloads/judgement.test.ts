@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { areSound } from '../../../../src/core/workloads/blame.js'
-import { type Past, WHOLE } from '../../../../src/core/workloads/past.js'
-import { isSkipped } from '../../../../src/core/workloads/scope.js'
-import { skipRemedies } from '../../../../src/core/workloads/skip-remedies.js'
-import { allWorkersLost, lostSince, unchangedNodes } from '../../../../src/core/workloads/surroundings.js'
-import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
-import { aNode } from '../../../support/builders.js'
+import type { NodeRecord } from '../../../../src/core/model/node.ts'
+import { areSound } from '../../../../src/core/workloads/blame.ts'
+import { type Past, WHOLE } from '../../../../src/core/workloads/past.ts'
+import { isSkipped } from '../../../../src/core/workloads/scope.ts'
+import { skipRemedies } from '../../../../src/core/workloads/skip-remedies.ts'
+import { allWorkersLost, lostSince, unchangedNodes } from '../../../../src/core/workloads/surroundings.ts'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.ts'
+import { aNode } from '../../../support/builders.ts'
 import {
   AGENT,
   AROUND,
@@ -28,7 +28,7 @@ import {
   starts,
   V2,
   WORKLOAD,
-} from './situations.js'
+} from './situations.ts'
 
 type Row = [string, Pod[], Situation]
 const ONE_BROKEN = { before: { ready: 3, wanted: 4 } }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { Baseline } from '../../../../src/core/model/baseline.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
-import { afterLook, emptyBaseline } from '../../../../src/core/workloads/baseline.js'
-import { pastsIn } from '../../../../src/core/workloads/past.js'
-import { memoryOf, needsJudgement } from '../../../../src/core/workloads/scope.js'
-import { AGENT, AROUND, DB, judged, PENDING, type Pod, WEB } from './situations.js'
+import type { Baseline } from '../../../../src/core/model/baseline.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import { afterLook, emptyBaseline } from '../../../../src/core/workloads/baseline.ts'
+import { pastsIn } from '../../../../src/core/workloads/past.ts'
+import { memoryOf, needsJudgement } from '../../../../src/core/workloads/scope.ts'
+import { AGENT, AROUND, DB, judged, PENDING, type Pod, WEB } from './situations.ts'
 
 /** One letter for each pod. A look that ends with `!` has a node in progress. */
 const PODS: Record<string, Pod> = {

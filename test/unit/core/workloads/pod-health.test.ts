@@ -9,9 +9,9 @@ import {
   type Standard,
   timingOf,
   warmUpOf,
-} from '../../../../src/core/workloads/pod-health.js'
-import { aPod } from '../../../support/builders.js'
-import { AROUND, type Pod, UNPROBED } from './situations.js'
+} from '../../../../src/core/workloads/pod-health.ts'
+import { aPod } from '../../../support/builders.ts'
+import { AROUND, type Pod, UNPROBED } from './situations.ts'
 
 it.each<[string, number, number, number, boolean]>([
   ['once, after five minutes', 1, 300, 310, true],

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { EMPTY_LEDGER, withChange, withDisturbed, withRecovered } from '../../../../src/core/workloads/ledger.js'
-import { provesNode } from '../../../../src/core/workloads/new-pods.js'
-import { workloadOf } from '../../../../src/core/workloads/workload.js'
-import { aPod } from '../../../support/builders.js'
-import { AROUND, LOOPS } from './situations.js'
+import type { PodRecord } from '../../../../src/core/model/pods.ts'
+import { EMPTY_LEDGER, withChange, withDisturbed, withRecovered } from '../../../../src/core/workloads/ledger.ts'
+import { provesNode } from '../../../../src/core/workloads/new-pods.ts'
+import { workloadOf } from '../../../../src/core/workloads/workload.ts'
+import { aPod } from '../../../support/builders.ts'
+import { AROUND, LOOPS } from './situations.ts'
 
 const WEB = 'Deployment shop/web'
 const of = (ready: number, wanted: number) => ({ ready, wanted })

@@ -1,11 +1,11 @@
-import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
-import { countOf } from '../../../../src/core/workloads/count.js'
-import { judge } from '../../../../src/core/workloads/judgement.js'
-import { type Past, WHOLE } from '../../../../src/core/workloads/past.js'
-import { timingOf } from '../../../../src/core/workloads/pod-health.js'
-import type { Surroundings } from '../../../../src/core/workloads/surroundings.js'
-import { DEFAULT_POLICY, type Workload } from '../../../../src/core/workloads/workload.js'
-import { aPod } from '../../../support/builders.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import { countOf } from '../../../../src/core/workloads/count.ts'
+import { judge } from '../../../../src/core/workloads/judgement.ts'
+import { type Past, WHOLE } from '../../../../src/core/workloads/past.ts'
+import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
+import type { Surroundings } from '../../../../src/core/workloads/surroundings.ts'
+import { DEFAULT_POLICY, type Workload } from '../../../../src/core/workloads/workload.ts'
+import { aPod } from '../../../support/builders.ts'
 
 export type Pod = Partial<PodRecord>
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { Change } from '../../../../src/core/model/change.js'
-import type { Crash } from '../../../../src/core/model/pods.js'
-import { emptyBaseline } from '../../../../src/core/workloads/baseline.js'
-import { isLooping, timingOf } from '../../../../src/core/workloads/pod-health.js'
-import { withSlowLoops } from '../../../../src/core/workloads/slow-crashes.js'
-import { surroundingsOf } from '../../../../src/core/workloads/surroundings.js'
-import { aPod } from '../../../support/builders.js'
+import type { Change } from '../../../../src/core/model/change.ts'
+import type { Crash } from '../../../../src/core/model/pods.ts'
+import { emptyBaseline } from '../../../../src/core/workloads/baseline.ts'
+import { isLooping, timingOf } from '../../../../src/core/workloads/pod-health.ts'
+import { withSlowLoops } from '../../../../src/core/workloads/slow-crashes.ts'
+import { surroundingsOf } from '../../../../src/core/workloads/surroundings.ts'
+import { aPod } from '../../../support/builders.ts'
 
 const DAY = 86_400
 const plain = { ...surroundingsOf([], timingOf({ timeoutSeconds: 600 }), DAY * 1000), changed: new Map([['w-1', 0]]) }

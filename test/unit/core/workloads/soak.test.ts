@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { harmInSoak, isShaky } from '../../../../src/core/workloads/waiting.js'
+import { harmInSoak, isShaky } from '../../../../src/core/workloads/waiting.ts'
 import {
   DB,
   EVICTED,
@@ -16,7 +16,7 @@ import {
   starts,
   V2,
   WEB,
-} from './situations.js'
+} from './situations.ts'
 
 const ON_CHANGED = [{ id: WEB, failsOnChanged: true }]
 const ELSEWHERE = [{ id: WEB, failsOnChanged: undefined }]

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type Baseline, MOST_RUNNING } from '../../../../src/core/model/baseline.js'
-import { type Change, newChange } from '../../../../src/core/model/change.js'
-import { keyOf } from '../../../../src/core/model/machine-key.js'
+import { type Baseline, MOST_RUNNING } from '../../../../src/core/model/baseline.ts'
+import { type Change, newChange } from '../../../../src/core/model/change.ts'
+import { keyOf } from '../../../../src/core/model/machine-key.ts'
 import {
   afterLook,
   baselineOf,
@@ -11,11 +11,11 @@ import {
   runningOf,
   withBaseline,
   withFirstLook,
-} from '../../../../src/core/workloads/baseline.js'
-import { pastsIn } from '../../../../src/core/workloads/past.js'
-import { memoryOf } from '../../../../src/core/workloads/scope.js'
-import { aRecord } from '../../../support/builders.js'
-import { fails, judged } from './situations.js'
+} from '../../../../src/core/workloads/baseline.ts'
+import { pastsIn } from '../../../../src/core/workloads/past.ts'
+import { memoryOf } from '../../../../src/core/workloads/scope.ts'
+import { aRecord } from '../../../support/builders.ts'
+import { fails, judged } from './situations.ts'
 
 const [MONDAY, TUESDAY, FRIDAY] = ['2026-01-05T00:00:00Z', '2026-01-06T00:00:00Z', '2026-01-09T00:00:00Z']
 const changeOf = (pool: string, more: Partial<Change> = {}): Change => ({

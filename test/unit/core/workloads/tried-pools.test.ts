@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Change } from '../../../../src/core/model/change.js'
-import { poolsByProof } from '../../../../src/core/workloads/new-pods.js'
-import type { PodLookup } from '../../../../src/core/workloads/pod-lookup.js'
-import { aWorker } from '../../../support/builders.js'
-import { AROUND, LOOPS, type Pod, podsOf, RESTARTED } from './situations.js'
+import type { Change } from '../../../../src/core/model/change.ts'
+import { poolsByProof } from '../../../../src/core/workloads/new-pods.ts'
+import type { PodLookup } from '../../../../src/core/workloads/pod-lookup.ts'
+import { aWorker } from '../../../support/builders.ts'
+import { AROUND, LOOPS, type Pod, podsOf, RESTARTED } from './situations.ts'
 
 it.each<[string, Pod, string[]]>([
   ['was created since the change', { ageSeconds: 10 }, ['worker']],

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import type { Member } from '../../../../src/core/model/member.js'
-import { timingOf } from '../../../../src/core/workloads/pod-health.js'
+import type { Member } from '../../../../src/core/model/member.ts'
+import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
 import {
   afterWaiting,
   lastProofSeconds,
   newWait,
   type Occasion,
   waitedFor,
-} from '../../../../src/core/workloads/waiting.js'
-import { aWorker } from '../../../support/builders.js'
+} from '../../../../src/core/workloads/waiting.ts'
+import { aWorker } from '../../../support/builders.ts'
 import {
   AROUND,
   BUSY,
@@ -25,7 +25,7 @@ import {
   starts,
   UNPROBED,
   WEB,
-} from './situations.js'
+} from './situations.ts'
 
 /** Looks each second. `others` are the pods of a second workload, for which the wait does not begin. */
 function endOf(

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { listsOf } from '../../../../../src/core/findings/lists.js'
-import type { Member } from '../../../../../src/core/model/member.js'
-import { autoscaleVerdict, type PeakFacts, peaksOf } from '../../../../../src/core/strategies/replace/autoscalers.js'
-import { aWorker, inGroup } from '../../../../support/builders.js'
-import { withSentences } from '../../../../support/plan-sentences.js'
+import { listsOf } from '../../../../../src/core/findings/lists.ts'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import { autoscaleVerdict, type PeakFacts, peaksOf } from '../../../../../src/core/strategies/replace/autoscalers.ts'
+import { aWorker, inGroup } from '../../../../support/builders.ts'
+import { withSentences } from '../../../../support/plan-sentences.ts'
 
 function instance(name: string, isOld: boolean, strategy: Member['need']['strategy'] = 'replace'): Member {
   const member = aWorker(name, { machine: { group: inGroup({ id: 'set' }) } })

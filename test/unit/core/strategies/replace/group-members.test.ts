@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import type { NodeRecord } from '../../../../../src/core/model/node.js'
+import type { NodeRecord } from '../../../../../src/core/model/node.ts'
 import {
   groupMembers,
   mayHaveUnknownNode,
   whyNotJoined,
-} from '../../../../../src/core/strategies/replace/group-members.js'
-import { aNode, aRecord, aWorker, inGroup } from '../../../../support/builders.js'
+} from '../../../../../src/core/strategies/replace/group-members.ts'
+import { aNode, aRecord, aWorker, inGroup } from '../../../../support/builders.ts'
 
 const providerId = 'azure:///w'
 const labels = { pool: 'a' }

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { RolloutFacts } from '../../../../../src/core/choice/work.js'
-import type { RunningNode } from '../../../../../src/core/model/batch.js'
-import type { Machine } from '../../../../../src/core/model/machine.js'
-import type { Member } from '../../../../../src/core/model/member.js'
-import { aPool, aWorker, CORDONED_BY_US, inGroup, OLD_IMAGE, several, someFacts } from '../../../../support/builders.js'
-import { next, skips } from '../../choice/next-batch-words.js'
+import type { RolloutFacts } from '../../../../../src/core/choice/work.ts'
+import type { RunningNode } from '../../../../../src/core/model/batch.ts'
+import type { Machine } from '../../../../../src/core/model/machine.ts'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import { aPool, aWorker, CORDONED_BY_US, inGroup, OLD_IMAGE, several, someFacts } from '../../../../support/builders.ts'
+import { next, skips } from '../../choice/next-batch-words.ts'
 
 const OLD: Partial<Machine> = { group: inGroup({ behind: [OLD_IMAGE] }) }
 const STOPPED = { machine: { ...OLD, power: 'stopped' as const } }

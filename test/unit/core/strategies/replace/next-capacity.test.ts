@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { GroupRecord } from '../../../../../src/core/model/record.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.ts'
 import {
   type GroupState,
   newGroupRecord,
@@ -7,9 +7,9 @@ import {
   withoutRemoval,
   withoutWrite,
   withRemoval,
-} from '../../../../../src/core/strategies/replace/group-record.js'
-import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'
-import type { Replacing } from '../../../../../src/core/strategies/replace/replace-pool.js'
+} from '../../../../../src/core/strategies/replace/group-record.ts'
+import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.ts'
+import type { Replacing } from '../../../../../src/core/strategies/replace/replace-pool.ts'
 
 /** Returns the ids of the machines from `first` to `last`. */
 function ids(first: number, last: number): string[] {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { nameOf } from '../../../../../src/core/model/member.js'
-import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'
-import { aWorker, several } from '../../../../support/builders.js'
-import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.js'
+import { nameOf } from '../../../../../src/core/model/member.ts'
+import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.ts'
+import { aWorker, several } from '../../../../support/builders.ts'
+import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.ts'
 
 const W = several(5, aWorker, 'w')
 const NEW = several(5, aWorker, 'new')

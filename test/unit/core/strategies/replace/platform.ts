@@ -1,6 +1,6 @@
-import type { Member } from '../../../../../src/core/model/member.js'
-import type { GroupState } from '../../../../../src/core/strategies/replace/group-record.js'
-import { aWorker, CORDONED_BY_US } from '../../../../support/builders.js'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import type { GroupState } from '../../../../../src/core/strategies/replace/group-record.ts'
+import { aWorker, CORDONED_BY_US } from '../../../../support/builders.ts'
 
 /** How a simulated platform behaves. */
 export interface Behaviour {

@@ -1,7 +1,7 @@
-import type { Member } from '../../../../../src/core/model/member.js'
-import type { ReplacePool } from '../../../../../src/core/strategies/replace/replace-pool.js'
-import type { SurgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
-import { CORDONED_BY_US } from '../../../../support/builders.js'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import type { ReplacePool } from '../../../../../src/core/strategies/replace/replace-pool.ts'
+import type { SurgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.ts'
+import { CORDONED_BY_US } from '../../../../support/builders.ts'
 
 export const NOT_READY = { node: { ready: 'notReady' as const } }
 export const CORDONED = { node: { unschedulable: true, marks: CORDONED_BY_US } }

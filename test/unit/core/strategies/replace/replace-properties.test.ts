@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { Rollout, type Story } from './rollout.js'
-import { STORY } from './story.js'
+import { Rollout, type Story } from './rollout.ts'
+import { STORY } from './story.ts'
 
 /** Runs many random rollouts. If a check fails, fast-check prints the seed and the `Story`. */
 async function forEveryRollout(check: (rollout: Rollout, story: Story) => void): Promise<void> {

@@ -1,16 +1,16 @@
-import type { GroupRecord } from '../../../../../src/core/model/record.js'
-import { withoutWrite, withRemoval } from '../../../../../src/core/strategies/replace/group-record.js'
-import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'
-import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.ts'
+import { withoutWrite, withRemoval } from '../../../../../src/core/strategies/replace/group-record.ts'
+import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.ts'
+import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.ts'
 import {
   mustWaitForSpare,
   type ReplacePool,
   type Replacing,
   whyNotReplaced,
-} from '../../../../../src/core/strategies/replace/replace-pool.js'
-import { type SurgeBounds, surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
-import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.js'
-import { type Behaviour, Platform } from './platform.js'
+} from '../../../../../src/core/strategies/replace/replace-pool.ts'
+import { type SurgeBounds, surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.ts'
+import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.ts'
+import { type Behaviour, Platform } from './platform.ts'
 
 export interface Story extends Behaviour {
   readonly machines: number

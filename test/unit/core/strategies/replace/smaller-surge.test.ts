@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { PoolLimits } from '../../../../../src/core/model/pool.js'
-import { smallerSurge } from '../../../../../src/core/strategies/replace/surge-bounds.js'
+import type { PoolLimits } from '../../../../../src/core/model/pool.ts'
+import { smallerSurge } from '../../../../../src/core/strategies/replace/surge-bounds.ts'
 
 const COUNTS = [{ pool: 'worker', type: 'worker' as const, machines: 10, outOfDate: 10, unavailable: 0 }]
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { Member } from '../../../../../src/core/model/member.js'
+import type { Member } from '../../../../../src/core/model/member.ts'
 import {
   isInService,
   mustWaitForSpare,
   whyNotReplaced,
-} from '../../../../../src/core/strategies/replace/replace-pool.js'
-import { aWorker, inGroup, OLD_IMAGE, several } from '../../../../support/builders.js'
-import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.js'
+} from '../../../../../src/core/strategies/replace/replace-pool.ts'
+import { aWorker, inGroup, OLD_IMAGE, several } from '../../../../support/builders.ts'
+import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.ts'
 
 const W = several(3, aWorker, 'w')
 const LEAVING = aWorker('w-4')

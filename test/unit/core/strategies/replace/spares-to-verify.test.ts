@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { sparesToVerify } from '../../../../../src/core/strategies/replace/spares-to-verify.js'
-import { aWorker } from '../../../../support/builders.js'
-import { CORDONED, NOT_READY } from './replace-pools.js'
+import { sparesToVerify } from '../../../../../src/core/strategies/replace/spares-to-verify.ts'
+import { aWorker } from '../../../../support/builders.ts'
+import { CORDONED, NOT_READY } from './replace-pools.ts'
 
 it.each([
   ['is in service', {}, false, true],

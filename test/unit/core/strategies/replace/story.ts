@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { Story } from './rollout.js'
+import type { Story } from './rollout.ts'
 
 export const STORY: fc.Arbitrary<Story> = fc
   .record({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { MaxUnavailable } from '../../../../../src/core/model/pool.js'
-import { poolProblems, surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
-import { aPool, aWorker, several } from '../../../../support/builders.js'
+import type { MaxUnavailable } from '../../../../../src/core/model/pool.ts'
+import { poolProblems, surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.ts'
+import { aPool, aWorker, several } from '../../../../support/builders.ts'
 
 describe('the limits of a pool whose machines are replaced', () => {
   it.each<[string, MaxUnavailable, MaxUnavailable, number, { surge: number; unavailable: number }]>([

@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import type { Member } from '../../../../../src/core/model/member.js'
-import type { GroupRecord } from '../../../../../src/core/model/record.js'
-import { withRemoval } from '../../../../../src/core/strategies/replace/group-record.js'
-import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'
-import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import type { GroupRecord } from '../../../../../src/core/model/record.ts'
+import { withRemoval } from '../../../../../src/core/strategies/replace/group-record.ts'
+import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.ts'
+import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.ts'
 import {
   mustWaitForSpare,
   type ReplacePool,
   type Replacing,
   whyNotReplaced,
-} from '../../../../../src/core/strategies/replace/replace-pool.js'
-import { surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
-import { aWorker, several } from '../../../../support/builders.js'
+} from '../../../../../src/core/strategies/replace/replace-pool.ts'
+import { surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.ts'
+import { aWorker, several } from '../../../../support/builders.ts'
 
 interface Recorded {
   readonly replicas: number

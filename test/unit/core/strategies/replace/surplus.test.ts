@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { type Member, nameOf } from '../../../../../src/core/model/member.js'
-import type { GroupRecord } from '../../../../../src/core/model/record.js'
-import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.js'
-import { aWorker, several } from '../../../../support/builders.js'
-import { CORDONED, NOT_READY } from './replace-pools.js'
+import { type Member, nameOf } from '../../../../../src/core/model/member.ts'
+import type { GroupRecord } from '../../../../../src/core/model/record.ts'
+import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.ts'
+import { aWorker, several } from '../../../../support/builders.ts'
+import { CORDONED, NOT_READY } from './replace-pools.ts'
 
 const OLD = several(3, aWorker, 'w')
 const NEW = several(2, aWorker, 'new')

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { nodesByZone, zoneLosses } from '../../../../../src/core/groups/zone-losses.js'
-import { newChange } from '../../../../../src/core/model/change.js'
-import type { Member } from '../../../../../src/core/model/member.js'
-import { type Layout, membersOf } from './zone-model.js'
+import { nodesByZone, zoneLosses } from '../../../../../src/core/groups/zone-losses.ts'
+import { newChange } from '../../../../../src/core/model/change.ts'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import { type Layout, membersOf } from './zone-model.ts'
 
 const RAISE = 'If its pods need more, raise the capacity: Azure adds instances to the zone with the fewest'
 const RETRY = 'Its instance workers-z1-0n runs no node: fix the cause, and start the rollout again'

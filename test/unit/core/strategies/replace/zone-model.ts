@@ -1,10 +1,10 @@
-import { START_POSITION } from '../../../../../src/core/model/batch.js'
-import type { Member } from '../../../../../src/core/model/member.js'
-import type { PoolLimits } from '../../../../../src/core/model/pool.js'
-import type { Fleet } from '../../../../../src/core/pools/budget.js'
-import { replacePoolNow } from '../../../../../src/core/strategies/replace/replace-pool.js'
-import { replace } from '../../../../../src/core/strategies/replace.js'
-import { aPool, aWorker, inGroup, OLD_IMAGE } from '../../../../support/builders.js'
+import { START_POSITION } from '../../../../../src/core/model/batch.ts'
+import type { Member } from '../../../../../src/core/model/member.ts'
+import type { PoolLimits } from '../../../../../src/core/model/pool.ts'
+import type { Fleet } from '../../../../../src/core/pools/budget.ts'
+import { replacePoolNow } from '../../../../../src/core/strategies/replace/replace-pool.ts'
+import { replace } from '../../../../../src/core/strategies/replace.ts'
+import { aPool, aWorker, inGroup, OLD_IMAGE } from '../../../../support/builders.ts'
 
 /**
  * One word for each zone, and one letter for each machine: `o` is old, and `n` is new. noderoll is replacing `s` with
