@@ -5,10 +5,7 @@ import { parse, stringify } from 'yaml'
 import { HARMLESS, type Variables, variablesOf } from './variables.ts'
 import type { DemoWorld } from './world.ts'
 
-export const FROM_SOURCE = [
-  ...['--import', import.meta.resolve('tsx')],
-  ...['--', fileURLToPath(new URL('../src/cli/main.ts', import.meta.url))],
-]
+export const FROM_SOURCE = ['--', fileURLToPath(new URL('../src/cli/main.ts', import.meta.url))]
 
 export interface TerminalOptions {
   /** A temporary folder for all files. It is also the home folder of the command `noderoll`. */
@@ -54,6 +51,7 @@ export async function prepareTerminal(options: TerminalOptions): Promise<DemoTer
     ...forTools,
     PATH: process.env.PATH ?? '',
     HOME: home,
+    NODE_COMPILE_CACHE: join(home, 'compile-cache'),
     NODEROLL_UI_ADDRESS: temporal.uiUrl ?? '',
     NODEROLL_WORKFLOW_BUNDLE: workflowBundle,
     DEMO_SERVERS: [temporal.address, ...worlds.flatMap(serversOf)].join(' '),

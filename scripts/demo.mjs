@@ -16,8 +16,8 @@ if (provider === 'ssh' && !help && !(isLinux && process.getuid?.() === 0)) {
 
 ensureInstalled()
 
-// The demo is written in TypeScript, so run it with `tsx` in a child process.
-const child = spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...args], {
+// This file starts before the npm packages are installed, so the demo needs its own process.
+const child = spawn(process.execPath, ['demo/main.ts', ...args], {
   cwd: ROOT,
   stdio: 'inherit',
 })

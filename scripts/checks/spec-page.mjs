@@ -1,13 +1,10 @@
-import { tsImport } from 'tsx/esm/api'
-
 const PAGE = 'docs/reference/spec.md'
 
 export const name = `${PAGE} is what the schemas give`
 
 /** @returns {Promise<string>} the correct text of docs/reference/spec.md */
 export async function wantedPage() {
-  /** @type {typeof import('../reference/spec-page.ts')} */
-  const { specPage } = await tsImport('../reference/spec-page.ts', import.meta.url)
+  const { specPage } = await import('../reference/spec-page.ts')
   return await specPage()
 }
 

@@ -1,14 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import type { pinnedTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
 import { outOfService } from '../rollout/temporal/scenes.ts'
 import { offerings } from '../support/open-change/bad-change.ts'
 import { CommandBed } from '../support/rollout/command.ts'
 import { localServerPid, stopLocalServer, temporalCli } from '../support/rollout/local-commands.ts'
 import { workflowBundle } from '../support/temporal/bundle.ts'
-import { installRelease, LAST_RELEASE } from './releases.ts'
+import { installRelease, LAST_RELEASE, ROOT } from './releases.ts'
 import { describeUpgrade, expectEachResizedOnce, PATIENT, RESIZE } from './upgrade-bed.ts'
 
 for (const release of ['d6cf829c', LAST_RELEASE] as const) {
@@ -35,12 +33,9 @@ for (const release of ['d6cf829c', LAST_RELEASE] as const) {
   })
 }
 
-/** Returns the Temporal CLI that a release has pinned, whatever `TEMPORAL_CLI` names. */
-async function temporalCliOf(command: string): Promise<string> {
-  const installer: { pinnedTemporalCli: typeof pinnedTemporalCli } = await import(
-    new URL('../../scripts/programs/temporal-cli.mjs', pathToFileURL(command)).href
-  )
-  return (await installer.pinnedTemporalCli({})).path
+/** Returns the version of the Temporal CLI that the sources in this folder download. */
+async function pinnedIn(root: string): Promise<string | undefined> {
+  return /VERSION = '(.+)'/.exec(await readFile(join(root, 'src/local/temporal-program.ts'), 'utf8'))?.[1]
 }
 
 // Temporal's dev server never migrates its database.
@@ -48,7 +43,9 @@ describeUpgrade('the current Temporal CLI with the database of the release', LAS
   it('lists, ends and continues a rollout that was killed with its server while a machine was off', async () => {
     const { cloud } = await bed.startCluster({ workers: 2 })
     const { command, bundle } = await installRelease(LAST_RELEASE)
-    const ofRelease = { TEMPORAL_CLI: await temporalCliOf(command), NODEROLL_WORKFLOW_BUNDLE: bundle }
+    const advice = 'the pinned Temporal CLI has changed; start the release with its own CLI in this test'
+    expect(await pinnedIn(join(command, '../../..')), advice).toBe(await pinnedIn(ROOT))
+    const ofRelease = { NODEROLL_WORKFLOW_BUNDLE: bundle }
     const { codePath } = await workflowBundle()
     const commands = await CommandBed.open({ TEMPORAL_CLI: await temporalCli(), NODEROLL_WORKFLOW_BUNDLE: codePath })
     onTestFinished(() => stopLocalServer(commands.folder).then(() => commands.close()))

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -7,6 +7,7 @@ import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
 import { rowsOf } from '../../src/cli/output/layout.ts'
 import { CommandProcess } from '../support/rollout/command.ts'
+import { compileCache } from '../support/run/compiled.ts'
 import { waitUntil } from '../support/wait.ts'
 
 const WITHOUT_ROOT = 'data:text/javascript,if (process.getuid() === 0) process.setuid(65534)'
@@ -22,14 +23,8 @@ async function startDemo(args: readonly string[], more: NodeJS.ProcessEnv = {}):
   await writeFile(TEMPORAL_CLI, `#!/bin/sh\necho $$ > "$0.pid"\nexec "${await ensureTemporalCli()}" "$@"`, {
     mode: 0o755,
   })
-  // Without its usual cache, tsx would compile the whole project for each test.
-  const cache = `tsx-${process.geteuid?.()}`
-  await mkdir(join(tmpdir(), cache), { recursive: true })
-  await symlink(join(tmpdir(), cache), join(folder, cache))
-  const env = { ...process.env, TMPDIR: folder, TEMPORAL_CLI, ...more }
-  const demo = new CommandProcess(
-    spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...args], { cwd: ROOT, env }),
-  )
+  const env = { ...process.env, ...(await compileCache()), TMPDIR: folder, TEMPORAL_CLI, ...more }
+  const demo = new CommandProcess(spawn(process.execPath, ['demo/main.ts', ...args], { cwd: ROOT, env }))
   onTestFinished(() => demo.kill())
   return demo
 }

@@ -177,7 +177,7 @@ describe('a separate control plane for one test', () => {
       console.log(JSON.stringify({ pid: started.pid, folder: group.folder }))
       setInterval(() => undefined, 1000)
     `
-    const runner = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script])
+    const runner = spawn(process.execPath, ['--input-type=module', '-e', script])
     const [line] = await once(runner.stdout, 'data')
     const { pid, folder } = JSON.parse(String(line))
     expect(isAlive(pid)).toBe(true)

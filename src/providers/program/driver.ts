@@ -101,9 +101,8 @@ function requestOf(targets: readonly string[], about: About): string {
 
 function commandOf(program: string): string[] {
   if (program === LIBVIRT) {
-    const extension = extname(import.meta.url)
-    const main = fileURLToPath(new URL(`../../drivers/libvirt/main${extension}`, import.meta.url))
-    return [process.execPath, ...(extension === '.ts' ? ['--import', 'tsx'] : []), main]
+    const main = new URL(`../../drivers/libvirt/main${extname(import.meta.url)}`, import.meta.url)
+    return [process.execPath, fileURLToPath(main)]
   }
   try {
     // A script finds its other files through its real path. An update can change that, so each call asks again.

@@ -81,7 +81,7 @@ const TWO_QUERIES = `
 
 /** Uses a new process, because the Azure SDK keeps the first token endpoint and its tokens for all later tests. */
 async function queryTwice(cloud: string): Promise<unknown[]> {
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', TWO_QUERIES, JSON.stringify(workspaceIn(cloud))]
+  const args = ['--input-type=module', '--eval', TWO_QUERIES, JSON.stringify(workspaceIn(cloud))]
   return JSON.parse(await run(process.execPath, args))
 }
 

@@ -59,7 +59,7 @@ it('deletes the downloaded files when the worker exits', async () => {
     const { download } = await import('${module}')
     for await (const part of await download('${tlsUrl}/file', '${SUM}', new AbortController().signal)) console.log(String(part))
     console.log(readdirSync('${folder}').filter((name) => name.startsWith('noderoll-file-')).length)`
-  const args = ['--import', 'tsx', '--input-type=module', '-e', `import { readdirSync } from 'node:fs'; ${program}`]
+  const args = ['--input-type=module', '-e', `import { readdirSync } from 'node:fs'; ${program}`]
   const env = { ...process.env, TMPDIR: folder, NODE_EXTRA_CA_CERTS: join(folder, 'ca.crt') }
 
   const { stdout } = await promisify(execFile)(process.execPath, args, { env })

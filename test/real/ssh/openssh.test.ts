@@ -336,7 +336,7 @@ describe('a login', () => {
       import { SshClient } from '${source('ssh-client')}'
       await new SshClient(sshEnvironment(process.env)).run(${host}, 'touch /run/begun; sleep 999', [], new AbortController().signal)`
     const env = { ...worker(), PATH: process.env.PATH, TMPDIR: folder }
-    const noderoll = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', program], { env })
+    const noderoll = spawn(process.execPath, ['--input-type=module', '-e', program], { env })
     const folders = async () => (await readdir(folder)).filter((name) => name.startsWith('noderoll-ssh-'))
     const processes = async () => (await run('ps', ['-eww', '-o', 'args'])).stdout.includes(`${folder}/noderoll-ssh-`)
     await waitUntil(() => hosts.host('w-1').run('ls /run/begun'), { for: 'the command' })
