@@ -1,9 +1,11 @@
 import * as fc from 'fast-check'
 import { afterAll } from 'vitest'
+import { useOneSdk } from '../temporal/one-sdk.ts'
 import { runFileChecks } from './file-checks.ts'
 import { showLogsOnlyOfFailedTests } from './held-log.ts'
 
 showLogsOnlyOfFailedTests()
+useOneSdk()
 
 // The same code must give the same verdict. So a property test without its own seed gets this one.
 fc.configureGlobal({ seed: Number(process.env.NODEROLL_RANDOM_SEED ?? 1) })
