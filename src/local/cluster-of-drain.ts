@@ -1,6 +1,7 @@
 // What `noderoll drain` reads by itself, so that a typo or a missing right needs no Temporal.
 
 import { createHash } from 'node:crypto'
+import type { TargetRequest } from '../client/check-request.ts'
 import { NoderollError } from '../client/noderoll-error.ts'
 import { nameWithId } from '../core/cluster/cluster-name.ts'
 import { rolesIn } from '../core/cluster/drain-roles.ts'
@@ -38,6 +39,17 @@ export function serverOf(kubernetes: unknown): string | null {
   }
 }
 
+/** Returns the name that 0.13.0 has stored in place of this guess. It gave only a shared name an id. */
+export function nameWithoutId({ cluster, kubernetes }: TargetRequest): string | null {
+  const name = clusterNameOf(kubernetes?.context ?? '')
+  return cluster === guessedName(name, serverOf(kubernetes) ?? '') ? name : null
+}
+
+/** A drain may not read the namespace kube-system. The address of the server tells clusters apart, too. */
+function guessedName(name: string, server: string): string {
+  return nameWithId(name.slice(0, LONGEST_NAME), createHash('sha256').update(server).digest('hex'))
+}
+
 export interface ClusterOfDrain {
   /** The stored name of the cluster, or a guess. Contexts in two regions can have one name, so a guess has an id. */
   readonly cluster: string
@@ -58,12 +70,7 @@ export function clusterOfDrain(kubernetes: unknown, drain?: NodeDrain): Promise<
       const isOfCall = ({ code }: Finding): boolean => !['otherChangeOpen', 'newNodeCordoned'].includes(code)
       refuse('usage', [...selectionRefusals(drain, sources, targets)].filter(isOfCall))
     }
-    // A drain may not read the namespace kube-system. The address of the server tells clusters apart, too.
-    const server = config.getCurrentCluster()?.server ?? ''
-    const guess = nameWithId(
-      clusterNameOf(config.currentContext).slice(0, LONGEST_NAME),
-      createHash('sha256').update(server).digest('hex'),
-    )
+    const guess = guessedName(clusterNameOf(config.currentContext), config.getCurrentCluster()?.server ?? '')
     // Whoever holds the lock of this cluster works on it, under whichever name.
     const ofHolder = /^cluster-rollout\/([^/]+)$/.exec(parseHolder(lease.value.holder ?? '')?.workflowId ?? '')?.[1]
     return { cluster: record.value.cluster ?? ofHolder ?? guess }

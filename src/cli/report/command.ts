@@ -4,7 +4,7 @@ import { addKubeconfigOptions } from '../input/kubeconfig-target.ts'
 import { type RolloutOptions, workflowIdOption } from '../input/options.ts'
 import { addClusterArgument, type FileOption, readAnySubject } from '../input/spec-argument.ts'
 import { connected } from '../session/connected.ts'
-import { ownRollout } from '../session/own-rollout.ts'
+import { ownRollout, storedName } from '../session/own-rollout.ts'
 import { shown } from '../session/shown-rollout.ts'
 import { reportHtml } from './html.ts'
 import { reportMarkdown } from './markdown.ts'
@@ -25,9 +25,9 @@ export function addReport(program: Command): void {
       if (options.html && options.output !== 'text')
         throw new NoderollError('usage', `--html and --output ${options.output} are two formats; use only one of them`)
       const asked = await readAnySubject(argument, options)
-      const cluster = typeof asked === 'string' ? asked : asked.cluster
       await connected(options, async (session) => {
         const { noderoll, client, output } = session
+        const cluster = await storedName(session, asked)
         const { findRun } = await import('../../client/find-run.ts')
         const isShort = options.runId !== undefined && !options.runId.includes('-')
         const { workflowId, runId } = isShort ? await findRun(client, cluster, options.runId ?? '') : options
