@@ -1,5 +1,7 @@
 // npm runs this script to pack noderoll and to install it from a git URL. Both need `dist`. npm also runs it after it has
 // installed the dependencies of a checkout, which needs no build. Only in that case, npm_package_resolved is not set.
+import './require-node.mjs'
+
 const { npm_command: command = '', npm_package_resolved: packed, _PACOTE_NO_PREPARE_: gitUrls } = process.env
 const isGlobal = process.env.npm_config_global === 'true' || process.env.npm_config_location === 'global'
 
