@@ -22,6 +22,8 @@ export class PortError extends Error {
   readonly isFinal: boolean
   /** True if a retry can succeed only after a person has logged in. */
   readonly needsLogin: boolean
+  /** True if the message says how to fix it. A caller then adds no guess of its own. */
+  readonly hasAdvice: boolean
   /** The HTTP status, if the API server has refused the request. */
   readonly status: number | undefined
   /** What the API server has said in that case. */
@@ -36,6 +38,7 @@ export class PortError extends Error {
       onlyHere?: boolean
       isFinal?: boolean
       needsLogin?: boolean
+      hasAdvice?: boolean
       status?: number
       answer?: string
       cause?: unknown
@@ -50,6 +53,7 @@ export class PortError extends Error {
     this.onlyHere = options.onlyHere ?? false
     this.isFinal = options.isFinal ?? false
     this.needsLogin = options.needsLogin ?? false
+    this.hasAdvice = options.hasAdvice ?? false
     this.status = options.status
     this.answer = options.answer
   }

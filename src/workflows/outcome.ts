@@ -7,6 +7,7 @@ import { safestFirst } from '../core/findings/remedy.ts'
 import type { PoolCounts, Skip } from '../core/model/batch.ts'
 import type { ChangedHost } from '../core/model/changed-host.ts'
 import { skippedIn } from '../core/model/progress.ts'
+import type { ErrorKind, LastError } from '../core/model/record.ts'
 import { isRolled, type RolloutSpec } from '../core/model/spec.ts'
 import { outagesOf } from '../core/outages/outage-sums.ts'
 import { nextSteps } from '../core/remedies/again.ts'
@@ -60,12 +61,18 @@ export type Ending =
   | { readonly kind: 'cancelled'; readonly natively: boolean }
   | { readonly kind: 'failed'; readonly failures: readonly BatchFailure[] }
 
-/** Returns why the rollout stopped and which nodes it skipped, as text for `lastError` (CKS-21, CKS-25), or null. */
+const ERROR_KIND: Readonly<Record<Ending['kind'], ErrorKind>> = {
+  done: 'leftOut',
+  cancelled: 'cancel',
+  failed: 'failure',
+}
+
+/** Returns why the rollout stopped and which nodes it skipped (CKS-21, CKS-25). */
 export function lastErrorOf(
   ending: Ending,
   { requests: { cancel }, fleet: { view } }: RolloutState,
   cluster: string,
-): string | null {
+): LastError {
   const failures = ending.kind === 'failed' ? ending.failures : []
   const quarantined = view.quarantined.filter(({ name }) => !failures.some(({ node }) => node === name))
   const reasons: string[] = []
@@ -76,7 +83,8 @@ export function lastErrorOf(
   reasons.push(...causesOf(failures.map(failedNode), cluster).map(sayCause))
   if (view.skipped.length > 0) reasons.push(`skipped: ${saySkips(view.skipped, skippedIn(view))}`)
   if (quarantined.length > 0) reasons.push(`still in quarantine: ${saySkips(quarantined, quarantined.length)}`)
-  return reasons.length === 0 ? null : reasons.join('. ')
+  if (reasons.length === 0) return { lastError: null }
+  return { lastError: reasons.join('. '), lastErrorKind: ERROR_KIND[ending.kind] }
 }
 
 export function stopSoFar(
@@ -131,7 +139,7 @@ export function resultOf(
     ...(ending.kind === 'done' && display.namedLoss),
     ...(display.tests.soFar.nodes && { testPod: display.tests.soFar.nodes }),
     capacity: released?.capacity ?? null,
-    lastError: released?.lastError ?? display.lastError,
+    lastError: released?.lastError ?? display.error.lastError,
     ...(released?.openChanges && { openChanges: released.openChanges }),
     ...(accepted.length > 0 && { accepted }),
     ...(known.steering.approvals.length > 0 && { approvals: known.steering.approvals }),

@@ -32,9 +32,14 @@ describe('the printed open change', () => {
     ['could not drain w-2', OPEN_CHANGE, 'Next: fix the cause, then start the rollout again'],
     ['could not drain w-3', { ...OPEN_CHANGE, accepted: [ACCEPTANCE] }, 'Next: fix the cause, then start'],
     [ACCEPTANCE.failure, { ...OPEN_CHANGE, accepted: [ACCEPTANCE] }, 'Next: start the rollout again'],
-    ['cancelled by ada at 2026-01-02T03:00:00Z', OPEN_CHANGE, 'Next: start the rollout again'],
   ])('has the next step after the error "%s"', (lastError, change, next) => {
     expect(statusText(status({ lastError, openChanges: [change] }))).toContain(next)
+  })
+
+  it('asks for no repair after a cancel', () => {
+    const cancelled = status({ lastError: 'ada has ended it', lastErrorKind: 'cancel', openChanges: [OPEN_CHANGE] })
+
+    expect(statusText(cancelled)).toContain('Next: start the rollout again')
   })
 
   const pool = { pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 0, settings: null } as const

@@ -77,6 +77,7 @@ const LOCKED: ClusterStatus = {
   holderSince: '2026-01-02T03:00:00.000Z',
   holderState: 'running',
   lastError: 'cancelled by root at 2026-01-01T00:00:00.000Z',
+  lastErrorKind: 'cancel',
   pools: [{ ...POOL, outOfDateNodes: ['w-2', 'w-3', 'w-4', 'w-5', 'w-6'] }],
 }
 
@@ -239,9 +240,12 @@ describe('a terminal with 80 columns', () => {
       'the last rollout failed; 1 node unavailable',
       { lastError: 'could not drain w-2', pools: [{ ...pool, settings, unavailable: 1 }] },
     ],
-    ['healthy, no rollout running', { lastError: 'cancelled by ada at 2026-01-02T03:00:00Z' }],
-    ['healthy, no rollout running', { lastError: 'skipped: c-1 (the only control node)' }],
-    ['needs attention: w-2', { state: 'Alert', marked: [failed], lastError: 'still in quarantine: w-2' }],
+    ['healthy, no rollout running', { lastError: 'cancelled by ada at 2026-01-02T03:00:00Z', lastErrorKind: 'cancel' }],
+    ['healthy, no rollout running', { lastError: 'skipped: c-1 (the only control node)', lastErrorKind: 'leftOut' }],
+    [
+      'needs attention: w-2',
+      { state: 'Alert', marked: [failed], lastError: 'still in quarantine: w-2', lastErrorKind: 'leftOut' },
+    ],
     [
       'the last rollout failed; the cluster needs attention: w-2',
       {
@@ -261,6 +265,7 @@ describe('a terminal with 80 columns', () => {
         marked: [],
         pools: [],
         applications: { others: 'up' },
+        ...('lastError' in now && { lastErrorKind: 'failure' }),
         ...now,
       }),
     )

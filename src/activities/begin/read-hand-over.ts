@@ -1,6 +1,6 @@
 import { isOwn } from '../../core/change/events.ts'
 import { inheritanceOf } from '../../core/change/inheritance.ts'
-import { withStoredChanges } from '../../core/change/migration.ts'
+import { withStoredChanges, withTodaysBaselines } from '../../core/change/migration.ts'
 import { inheritedRules } from '../../core/change/rules.ts'
 import { begunJob } from '../../core/goals/selection.ts'
 import { isSameRollout } from '../../core/model/holder.ts'
@@ -31,7 +31,9 @@ export const readHandOver = defineStep<'readHandOver'>(
     const changes = [...facts.hiddenChanges, ...facts.changes].map((change) =>
       isOwn(change, holder) ? { ...change, again: change.again ?? same?.slice(1) } : change,
     )
-    await updateRecord(step, (record) => withStoredChanges(record, changes, facts.machines))
+    await updateRecord(step, (record) =>
+      withStoredChanges(withTodaysBaselines(record, facts.nodes), changes, facts.machines),
+    )
 
     const own = changes.filter((change) => isOwn(change, holder))
     const steering = inheritedRules(own, spec)

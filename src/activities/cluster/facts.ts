@@ -1,5 +1,6 @@
 import type { PoolReport } from '../../api/activities.ts'
-import { changesOf, createdMachines } from '../../core/change/migration.ts'
+import { withoutReplacedGuesses } from '../../core/change/guess.ts'
+import { changesOf, createdMachines, withTodaysBaselines } from '../../core/change/migration.ts'
 import { changesOfJob } from '../../core/change/of-job.ts'
 import { countPools } from '../../core/choice/next-batch.ts'
 import { givenUpMachines, withoutGivenUpNodes } from '../../core/cluster/given-up.ts'
@@ -51,12 +52,13 @@ export async function readFacts(
   const { signal } = step.attempt
   const nodesNow = () => (readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal))
   const shared = Promise.all([records.read(signal), nodesNow().then((nodes) => ({ nodes, at: performance.now() }))])
-  const [[record, first], identity, { machines, groups: machineGroups, inventory }] = await Promise.all([
+  const [[read, first], identity, { machines, groups: machineGroups, inventory }] = await Promise.all([
     shared,
     cluster.identity(signal),
     listMachines(step, readMachines, keptReadsOf(step, readHosts, shared)),
   ])
   const listed = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
+  const record = { ...read, value: withTodaysBaselines(read.value, listed) }
   const leaving = leavingNodes(listed, machines, machineGroups)
   const nodes = await readEtcdMembers(
     step,
@@ -102,7 +104,7 @@ export async function readFacts(
     hiddenChanges,
     nowMs,
   }
-  const answered = { ...facts, ...(await readTaskFacts(step, facts)) }
+  const answered = { ...facts, changes: withoutReplacedGuesses(facts, spec), ...(await readTaskFacts(step, facts)) }
   const known = { ...answered, changes: withNewRounds(answered, spec.job) }
   const assessed = { ...known, ...(await assessWithCordons(step, known, spec)) }
   return { ...assessed, problems: [...found.problems, ...wrongHosts(assessed)] }

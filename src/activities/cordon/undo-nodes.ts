@@ -1,7 +1,6 @@
 import type { NodeJob } from '../../api/activities.ts'
 import { type Undo, undo, undoMachine } from '../../core/marks/undo.ts'
 import { batchNodeName } from '../../core/model/batch.ts'
-import { DONOR_WHY } from '../../core/steering/donor.ts'
 import { allEnded, changeNode } from '../node/change-node.ts'
 import { defineStep, type Step } from '../run/define-step.ts'
 import { normal, warning } from '../run/node-events.ts'
@@ -13,13 +12,12 @@ export const undoNodes = defineStep<'undoNodes'>(
     allEnded(
       jobs.map(async (job) => {
         const { kind, why } = await undoOne(step, job)
-        const event =
-          job.node.why === DONOR_WHY
-            ? normal(
-                'NoderollPutBack',
-                'Back in service and not changed; noderoll drained it only to give the canary pods',
-              )
-            : warning('NoderollPutBack', `The machine was not changed; ${why}`)
+        const event = job.node.isDonor
+          ? normal(
+              'NoderollPutBack',
+              'Back in service and not changed; noderoll drained it only to give the canary pods',
+            )
+          : warning('NoderollPutBack', `The machine was not changed; ${why}`)
         if (kind === 'restored') step.tell({ name: job.node.node, uid: job.baseline.uid }, event)
         return { name: batchNodeName(job.node), machineId: job.node.machineId, kind, why }
       }),

@@ -32,7 +32,7 @@ export const readStatus = defineStep<'readStatus'>(
     const { holder, since, signOfLife } = (await connections.records.lease(attempt.signal)).value
     const state = holder === null ? null : await holderState(step, holder)
     const working = state === 'ended' ? null : holder
-    const { lastError, capacity } = facts.record.value
+    const { lastError, lastErrorKind, capacity } = facts.record.value
     const pools = reportPools(facts).map((pool) => ({ ...pool, outOfDateNodes: outOfDateNodes(facts, pool.pool) }))
     const marked = releaseDecisions(facts.nodes.toSorted(byName), facts.machines)
     const hidden = facts.hiddenChanges.filter(({ failure }) => failure !== null)
@@ -57,6 +57,7 @@ export const readStatus = defineStep<'readStatus'>(
       ...(signOfLife && { signOfLife }),
       ...(state && { holderState: state }),
       lastError,
+      ...(lastErrorKind && { lastErrorKind }),
       ...(lastStop && { lastStop }),
       ...(applications && { applications }),
       ...(protectedNodes.length > 0 && { protectedNodes }),

@@ -55,15 +55,15 @@ export async function readDrainFacts(
   const policies = { policy: spec.drain, workloads: workloadPolicy(spec), drain: spec.job?.drain }
   const read = { nodes: cluster.nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }
   const movable = exposedWorkloads(read).filter((one) => wouldMove(one, read))
-  const { obstacles, mayEndFirst } = await moveObstacles(step, movable, spec.drain)
-  const { stopped, warnings } = await writersInPlan(step, { ...read, obstacles })
+  const moves = await moveObstacles(step, movable, spec.drain)
+  const { stopped, warnings } = await writersInPlan(step, { ...read, ...moves })
   const ends = endsWith(drains, spec.drain)
   const deletedClaims = await readDeletedClaims(step, disturbed.filter(ends))
   const claims = lostClaims(deletedClaims ?? [], pods, ends).map((one) => claimVerdict(one, spec.acceptDataLoss))
   const toTry = triesPods ? disturbed.filter((pod) => isEvicted(pod, read) && !refused.has(workloadOf(pod) ?? '')) : []
   const { denials, untried } = await trySuccessors(step, toTry, DRY_RUN_SECONDS)
   return {
-    facts: { ...read, obstacles, mayEndFirst, stopped, deletedClaims: deletedClaims ?? [], denials },
+    facts: { ...read, ...moves, stopped, deletedClaims: deletedClaims ?? [], denials },
     disturbed,
     resizes,
     ofVolumes: [...claims, ...warnings],

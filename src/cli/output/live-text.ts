@@ -52,7 +52,7 @@ function liveLines(progress: Progress, frame: Frame, most: number): string[] {
       ...waitLines(isFull ? { ...progress, waitsFor: firstWaits(progress.waitsFor, 0) } : progress),
       ...lines.slice(0, most).map((line) => styleText('yellow', line)),
       ...more(lines.length, most, 'waits'),
-      lastError !== null && lastErrorLine(lastError),
+      lastError !== null && lastErrorLine(progress),
     ],
     nodeLines(rows, frame, most),
     pools.map((pool) => barLine(pool, progress, frame)),

@@ -5,10 +5,10 @@ import type { PoolCounts } from '../../core/model/batch.ts'
 import type { ChangeDescription } from '../../core/model/description.ts'
 import { sayMoment } from '../../core/model/hold.ts'
 import { type Progress, sayStep } from '../../core/model/progress.ts'
+import type { LastError } from '../../core/model/record.ts'
 import { isPastLastNode, headline as sayProgress } from '../../core/monitoring/headline.ts'
 import { saySkips, withSharedWaits } from '../../core/monitoring/shared-reasons.ts'
 import { sayWaits } from '../../core/monitoring/waits.ts'
-import { isCancel } from '../../core/remedies/stored-sentences.ts'
 import { paragraphs, table, terminalWidth } from './layout.ts'
 
 export function progressText(progress: Progress): string {
@@ -23,7 +23,7 @@ export function progressText(progress: Progress): string {
   return paragraphs(
     [
       `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
-      progress.lastError !== null && lastErrorLine(progress.lastError),
+      progress.lastError !== null && lastErrorLine(progress),
       changeLine(progress.change),
       ...waitLines(progress),
       ...lines.map((line) => styleText('yellow', line)),
@@ -58,8 +58,8 @@ export function waitLines(progress: Progress): string[] {
 }
 
 /** The field `lastError` also records a cancel, which is not an error. */
-export function lastErrorLine(text: string): string {
-  return isCancel(text) ? `the rollout was ${text}` : styleText('red', `last error: ${text}`)
+export function lastErrorLine({ lastError, lastErrorKind }: LastError): string {
+  return lastErrorKind === 'cancel' ? `the rollout was ${lastError}` : styleText('red', `last error: ${lastError}`)
 }
 
 /** An account replaces the column OUT OF DATE, which counts neither unchecked machines nor open tasks. */

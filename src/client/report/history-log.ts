@@ -94,6 +94,7 @@ export class HistoryLog {
       waitsFor: isOpen ? ['a worker of this version, which finishes the nodes in progress'] : [],
       startedAt: this.#start,
       lastError: lastError ?? this.#error,
+      ...((outcome ?? this.#outcome) === 'cancelled' && { lastErrorKind: 'cancel' }),
     }
   }
 

@@ -5,7 +5,7 @@ import type { RolloutResult } from '../../api/results.ts'
 import type { Finding, FindingLevel } from '../../core/findings/finding.ts'
 import type { ActionKind, ChangeDescription } from '../../core/model/description.ts'
 import { groupBy } from '../../core/model/group-by.ts'
-import { withDoubts, withSpecOption, withWorkflows } from '../../core/remedies/stored-sentences.ts'
+import { withDonor, withDoubts, withSpecOption, withWorkflows } from '../../core/remedies/stored-sentences.ts'
 import type { RecordedStep } from '../../core/report/report.ts'
 
 const ACTIVITY_NAMES: Readonly<Record<string, string>> = {
@@ -28,7 +28,8 @@ export function todaysName(activity: string): string {
 }
 
 /** Up to 0.3.0, one step verified a node and uncordoned it. */
-export function todaysSteps(step: RecordedStep): RecordedStep[] {
+export function todaysSteps(recorded: RecordedStep): RecordedStep[] {
+  const step = { ...recorded, nodes: recorded.nodes.map(withDonor) }
   if (step.activity !== 'verifyNode') return [step]
   const uncordons = step.outcome === 'done' && !step.isSpare && step.nodes[0]?.node !== null
   const uncordon = { activity: 'uncordonNode', start: step.end, attempts: 1, note: null, answer: { kind: 'done' } }

@@ -2,7 +2,9 @@
 // serves only a retry or an undo of the same settings: no other change may return to its old settings.
 
 import { hasTraces, reachedBy } from '../cluster/reach.ts'
-import { isSame } from '../goals/last-change.ts'
+import type { GoalFacts } from '../goals/goal.ts'
+import { isSame, requestedChange } from '../goals/last-change.ts'
+import { goalOf } from '../goals/table.ts'
 import { type Change, hasWayBack } from '../model/change.ts'
 import type { Machine } from '../model/machine.ts'
 import { keyOf } from '../model/machine-key.ts'
@@ -10,6 +12,7 @@ import { isMarked } from '../model/marks.ts'
 import { nameOf, type PooledMachine } from '../model/member.ts'
 import type { PoolSettings, SettingsChange } from '../model/pool.ts'
 import type { ClusterRecord, LastChange } from '../model/record.ts'
+import type { JobSpec } from '../model/spec.ts'
 import { settingDifferences } from '../pools/differences.ts'
 import { withLater } from './earlier-settings.ts'
 
@@ -36,8 +39,20 @@ export function guessedChange(
   return { ...change, touched: touched.map(({ machine }) => keyOf(machine.id)) }
 }
 
+/** Ends the guess of each pool for which this request has new settings, so that they cannot inherit its way back. */
+export function withoutReplacedGuesses(
+  facts: Omit<GoalFacts<PooledMachine>, 'signals'>,
+  spec: JobSpec,
+): readonly Change[] {
+  if (spec.job?.undo || goalOf(spec).kind(spec) !== 'settings') return facts.changes
+  return facts.changes.map((change) => {
+    const pool = change.origin === 'guess' && facts.pools.find(({ name }) => name === change.pool)
+    return pool && hasWayBack(requestedChange(facts, pool)) ? withoutGuess(change, facts.members) : change
+  })
+}
+
 /** Takes the guessed change as finished. If rollouts have left traces in it, its machines still get their checks. */
-export function withoutGuess(change: Change, members: readonly PooledMachine[]): Change {
+function withoutGuess(change: Change, members: readonly PooledMachine[]): Change {
   const rest: Change = { ...change, origin: 'rollout', settings: null, models: {}, isUndone: false, touched: [] }
   return hasTraces(rest, members) ? { ...rest, touched: change.touched } : rest
 }

@@ -1,4 +1,5 @@
 import { hasRebooted, reachOf } from '../cluster/reach.ts'
+import type { Baseline } from '../model/baseline.ts'
 import { type Change, type ChangeKind, changeIn, newChange, union } from '../model/change.ts'
 import { isSameRollout } from '../model/holder.ts'
 import type { Machine } from '../model/machine.ts'
@@ -43,6 +44,23 @@ export function withStoredChanges(
     ...(record.unverified && { unverified: unseen.length === 0 ? null : unseen }),
     ...(record.peers && !needsPeers && { peers: null }),
   }
+}
+
+/** 0.6.0 mixed the nodes of `failedFirst` with the keys of pods and templates. Only the nodes can tell them apart. */
+export function withTodaysBaselines(record: ClusterRecord, nodes: readonly { readonly name: string }[]): ClusterRecord {
+  const stored: readonly BaselineWithExcuses[] = record.baselines ?? []
+  if (stored.every(({ excuses = {} }) => Object.keys(excuses).length === 0)) return record
+  const names = new Set(nodes.map(({ name }) => keyOf(name)))
+  const baselines = stored.map(({ excuses = {}, ...baseline }): Baseline => {
+    const found = Object.entries(excuses).map(([id, keys]) => [id, keys.filter((key) => names.has(key))] as const)
+    const ofNodes = Object.fromEntries(found.filter(([, keys]) => keys.length > 0))
+    return { ...baseline, failedFirst: { ...ofNodes, ...baseline.failedFirst } }
+  })
+  return { ...record, baselines }
+}
+
+interface BaselineWithExcuses extends Baseline {
+  readonly excuses?: Baseline['failedFirst']
 }
 
 /** Returns the ids of the machines that a change has created. They may lack a Node. */

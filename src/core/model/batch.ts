@@ -35,6 +35,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly group?: string
   /** True if an earlier rollout has only cordoned the node, so that it returns without the change. */
   readonly isUnchanged?: true
+  /** True if noderoll drains the node only to give the canary pods. */
+  readonly isDonor?: true
   /** True if noderoll cordons the node, but does not drain it. */
   readonly keepsPods?: true
   /** True if the stop erases a temporary disk of the machine. */

@@ -24,7 +24,8 @@ export type EtcdView =
       /** Names of the members that should exist, from the spec or the static pods. etcd may report others. */
       readonly expected?: readonly string[]
     }
-  | { readonly kind: 'unknown'; readonly why: string }
+  /** `hasAdvice`: `why` already names the field of the spec that fixes it. */
+  | { readonly kind: 'unknown'; readonly why: string; readonly hasAdvice?: true }
 
 export type Health = { readonly kind: 'ok' } | { readonly kind: 'notOk' | 'unknown'; readonly why: string }
 

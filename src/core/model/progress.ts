@@ -3,6 +3,7 @@ import type { FleetView, PoolCounts, Skip } from './batch.ts'
 import type { ChangeDescription } from './description.ts'
 import type { Hold } from './hold.ts'
 import type { LostPods } from './lost-pods.ts'
+import type { ErrorKind } from './record.ts'
 
 export type NodeStep =
   | 'waiting'
@@ -110,6 +111,7 @@ export interface Progress {
   /** Estimated end as ISO time, from the average time per node. Null until the first node is done. */
   readonly expectedEnd: string | null
   readonly lastError: string | null
+  readonly lastErrorKind?: ErrorKind | undefined
 }
 
 export function skippedIn({ skipped, skippedCount }: FleetView): number {

@@ -30,6 +30,19 @@ export interface Capacity {
   readonly memoryMiB: number
 }
 
+/** What `lastError` reports. `leftOut`: the rollout has finished, without the nodes that the text names. */
+export const ERROR_KINDS = ['failure', 'cancel', 'leftOut'] as const
+export type ErrorKind = (typeof ERROR_KINDS)[number]
+
+export interface LastError {
+  readonly lastError: string | null
+  readonly lastErrorKind?: ErrorKind | undefined
+}
+
+export function reportsFailure({ lastError, lastErrorKind = 'failure' }: LastError): boolean {
+  return lastError !== null && lastErrorKind === 'failure'
+}
+
 /** The cluster record before a rollout changed it. noderoll restores it if the rollout is refused (CKS-07). */
 export interface Before extends Pick<ClusterRecord, 'state' | 'pools' | 'poolOrder' | 'lastError'> {
   readonly rollout: string
@@ -108,6 +121,7 @@ export interface ClusterRecord {
   readonly unasked?: Readonly<Record<string, Unasked>> | undefined
   readonly capacity: Capacity | null
   readonly lastError: string | null
+  readonly lastErrorKind?: ErrorKind | undefined
   /** Null removes the key from the ConfigMap. */
   readonly lastStop?: StoredStop | null | undefined
   readonly before: Before | null

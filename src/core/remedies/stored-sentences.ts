@@ -1,17 +1,16 @@
-// Some facts are stored only as text, such as the ConfigMap's key `lastError`. This is the one place that reads them.
+// Earlier releases have stored some facts only as text. Only the code that converts their records calls this file.
 
 import { SPEC_OPTION } from '../findings/reader.ts'
 import { type Remedy, SAME_ROLLOUT } from '../findings/remedy.ts'
+import type { BatchNode } from '../model/batch.ts'
 import type { NodeFailure } from '../model/last-stop.ts'
 import type { OtherCause } from '../model/other-cause.ts'
+import type { ErrorKind } from '../model/record.ts'
 
-export function isCancel(lastError: string): boolean {
-  return lastError.startsWith('cancelled by ')
-}
-
-/** `lastError` also stores a cancel, and the nodes that a finished rollout has left out. A failure stands first. */
-export function isFailure(lastError: string): boolean {
-  return !isCancel(lastError) && !/^(skipped|still in quarantine): /.test(lastError)
+/** A failure stands first in the text. */
+export function errorKindIn(lastError: string): ErrorKind {
+  if (lastError.startsWith('cancelled by ')) return 'cancel'
+  return /^(skipped|still in quarantine): /.test(lastError) ? 'leftOut' : 'failure'
 }
 
 const OTHER_CAUSES: readonly (readonly [string, OtherCause['cause']])[] = [
@@ -30,6 +29,11 @@ export function withDoubts<F extends NodeFailure>(failure: F): F {
     return cause === undefined ? [] : { workload: text.trim().split(' ')[0] ?? '', cause }
   })
   return doubts.length === 0 ? failure : { ...failure, doubts }
+}
+
+/** Up to 0.14.0, only the reason for its turn said that a node was a donor. */
+export function withDonor(node: BatchNode): BatchNode {
+  return node.why === 'moves its pods to the canary, and stays unchanged' ? { ...node, isDonor: true } : node
 }
 
 /** Up to 0.5.0, some commands had no place for the spec. */

@@ -1,7 +1,6 @@
 import { type BatchNode, batchNodeName } from '../model/batch.ts'
 import { groupBy } from '../model/group-by.ts'
 import { rowOf } from '../monitoring/steps.ts'
-import { DONOR_WHY } from '../steering/donor.ts'
 import { type Answer, effectOf } from './node-effect.ts'
 import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.ts'
 
@@ -16,20 +15,25 @@ export function nodeStories(steps: readonly RecordedStep[], isRunning: boolean):
   const stories = [...groupBy(turns, ({ node }) => `${node.pool} ${node.machineId}`).values()].map((own) => ({
     node: own[0].node,
     start: own[0].step.start,
-    changes: new Set(own.map(({ node, step }) => (step.isSpare ? 'new machine' : node.why))),
+    changes: changesIn(own),
     steps: own.map(({ step }) => step),
   }))
   return stories.map(({ node, start, changes, steps: own }) => ({
     name: batchNodeName(node),
     pool: node.pool,
     outcome: outcomeOf(node, own, isRunning),
-    // A node can move its pods to a canary first, and get its own turn later.
-    changes: [...changes].filter((why) => changes.size === 1 || why !== DONOR_WHY),
+    changes,
     start,
     end: own.at(-1)?.end ?? start,
     ...effectOf(own.map((step) => ({ ...step, answer: answerFor(node, step.answer) }))),
     steps: own.map(reportedStep),
   }))
+}
+
+/** A node can move its pods to a canary first, and get its own turn later. */
+function changesIn(turns: readonly { readonly node: BatchNode; readonly step: RecordedStep }[]): string[] {
+  const own = turns.filter(({ node, step }) => step.isSpare || !node.isDonor)
+  return [...new Set((own.length > 0 ? own : turns).map(({ node, step }) => (step.isSpare ? 'new machine' : node.why)))]
 }
 
 function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: boolean): NodeOutcome {

@@ -16,7 +16,6 @@ import { isIncluded, type RolloutSpec } from '../model/spec.ts'
 import { sayReadiness } from '../offer/faults.ts'
 import { isOnlyBusy } from '../pools/only-busy.ts'
 import { rulesOf } from '../strategies/rules.ts'
-import { mentionsField } from '../text/sentences.ts'
 import { leaderIn } from './etcd-view.ts'
 import { whyNotReady } from './health.ts'
 import { whyAnotherMayBeDown } from './unchecked-members.ts'
@@ -162,9 +161,9 @@ function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[]
 /** If the cluster reaches etcd and noderoll does not, the addresses are the likely cause. */
 function adviceOnMembers({ etcd, etcdReady, addressFields }: PreflightFacts): string {
   const hasAnswer = etcd?.kind === 'members' && etcd.members.some(({ health }) => health !== 'unknown')
-  const namesAField = etcd?.kind === 'unknown' && mentionsField(etcd.why, 'etcd')
+  const hasAdvice = etcd?.kind === 'unknown' && etcd.hasAdvice
   const otherWay = addressFields?.otherWay ? `; ${addressFields.otherWay}` : ''
-  return !hasAnswer && !namesAField && etcdReady?.kind === 'ok' && addressFields
+  return !hasAnswer && !hasAdvice && etcdReady?.kind === 'ok' && addressFields
     ? `. But the API server reaches etcd, so check ${addressFields.members} in the spec${otherWay}`
     : ''
 }

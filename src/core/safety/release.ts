@@ -6,7 +6,7 @@ import { type Machine, sayPower } from '../model/machine.ts'
 import { baselineBootId, isMarked } from '../model/marks.ts'
 import type { NodeRecord } from '../model/node.ts'
 import { sayStep } from '../model/progress.ts'
-import type { Capacity, ClusterRecord } from '../model/record.ts'
+import type { Capacity, ClusterRecord, LastError } from '../model/record.ts'
 import { usualRules } from '../strategies/rules.ts'
 import { whyUnfitForPods } from './fit-for-pods.ts'
 import { bootedSince, sayQuarantine, sayUnreadable } from './recovery.ts'
@@ -91,12 +91,17 @@ export function isUnfinished(stored: ClusterRecord, ended: ClusterRecord): boole
   return Object.keys(stored.groups ?? {}).length > 0 || JSON.stringify(ended) !== JSON.stringify(stored)
 }
 
-export interface OutcomeToStore {
-  /** Replaces the stored `lastError`. If null, the stored error stays unless `clearLastError` is true. */
-  readonly lastError: string | null
+/** Its error replaces the stored one. If it has none, the stored error stays unless `clearLastError` is true. */
+export interface OutcomeToStore extends LastError {
   readonly clearLastError: boolean
   /** Average number of seconds for one node, by pool. */
   readonly nodeSeconds?: Readonly<Record<string, number>>
+}
+
+/** What a job still lacks is a failure, whatever else its workflow has reported. */
+export function errorWith(lacks: readonly string[], reported: LastError | null): LastError {
+  if (lacks.length > 0) return { lastError: lacks.join('; '), lastErrorKind: 'failure' }
+  return { lastError: reported?.lastError ?? null, lastErrorKind: reported?.lastErrorKind }
 }
 
 /** Returns the cluster record for the end of a rollout (CKS-21). Keeps the stored capacity if `capacity` is null. */
@@ -106,14 +111,16 @@ export function endRecord(
   capacity: Capacity | null,
   outcome: OutcomeToStore | null,
 ): ClusterRecord {
-  const kept = outcome?.clearLastError ? null : record.lastError
+  const { lastError, lastErrorKind } =
+    outcome && (outcome.lastError !== null || outcome.clearLastError) ? outcome : record
   return {
     ...record,
     state: unhealthy.length === 0 ? 'Running' : 'Alert',
     rollout: null,
     before: null,
     capacity: capacity ?? record.capacity,
-    lastError: outcome?.lastError ?? kept,
+    lastError,
+    lastErrorKind: lastError === null ? undefined : lastErrorKind,
     nodeSeconds: { ...record.nodeSeconds, ...outcome?.nodeSeconds },
   }
 }

@@ -20,11 +20,6 @@ export function mentions(text: string, name: string): boolean {
   return text.includes(name)
 }
 
-/** True if the text names a field of this section of the spec. */
-export function mentionsField(text: string, section: string): boolean {
-  return new RegExp(String.raw` ${section}\.\w`).test(text)
-}
-
 /** The result is equal for texts that differ only in this name. */
 export function withoutName(text: string, name: string): string {
   return text.replaceAll(name, '\0')
@@ -35,8 +30,7 @@ export function repeats(text: string, reason: string): boolean {
   return text.includes(withoutFullStop(reason).slice(0, COMPARED_LENGTH))
 }
 
-/** Joins two errors. The second often has the same reason, which then stands only once. */
-export function sayBoth(first: string, second: string): string {
-  const [same, reason] = ['for the same reason', first.slice(Math.max(0, first.indexOf(': ')))]
-  return `${first}; ${second.replace(`(${first})`, `(${same})`).replace(`: ${first}`, ` ${same}`).replace(reason, ` ${same}`)}`
+/** Returns the cause of a second failure, with its colon. If the first has given that cause, it stands only once. */
+export function sayCauseAfter(first: string, cause: string): string {
+  return repeats(first, cause) ? ' for the same reason' : `: ${cause}`
 }

@@ -32,8 +32,6 @@ export interface Past {
   readonly had: number | null
   /** The key of the node of each pod that has failed before the change reached it. */
   readonly failedFirst: readonly string[]
-  /** The same from version 0.6.0, mixed with the keys of the pods and their templates. */
-  readonly excuses?: readonly string[] | undefined
   readonly hasFailed: boolean
 }
 
@@ -60,7 +58,6 @@ export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) 
       before: broken && { ready: broken[0], wanted: broken[1] },
       had: baseline.running?.[key] ?? (mayBeLeftOut ? UNKNOWN : null),
       failedFirst: baseline.failedFirst?.[key] ?? [],
-      excuses: baseline.excuses[key],
     }
   }
 }
@@ -73,14 +70,8 @@ export function hasRoomForMore({ running }: Baseline): boolean {
   return running !== undefined && Object.keys(running).length < MOST_RUNNING
 }
 
-export function nodesFailedFirst({ failedFirst, excuses }: Past, { existing }: Surroundings): readonly string[] {
-  if (excuses === undefined || failedFirst.length > 0) return failedFirst
-  return [...existing].map(keyOf).filter((node) => excuses.includes(node))
-}
-
 /** Returns the entries of `failedFirst` whose nodes the change has reached since. The other pods speak for themselves. */
-export function failedBeforeReach(past: Past, around: Surroundings): string[] {
-  const [failedFirst, { unchanged, changed, inProgress }] = [nodesFailedFirst(past, around), around]
+export function failedBeforeReach({ failedFirst }: Past, { unchanged, changed, inProgress }: Surroundings): string[] {
   if (failedFirst.length === 0) return []
   const unreached = new Set([...unchanged].filter((node) => !changed.has(node) && !inProgress.has(node)).map(keyOf))
   return failedFirst.filter((node) => !unreached.has(node))

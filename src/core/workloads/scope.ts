@@ -78,14 +78,14 @@ export interface Tally {
 /** True if the workload may have lost pods, or may have healed. */
 export function mayDiffer({ key, serving, isTroubled }: Tally, baseline: Baseline | null): boolean {
   if (isTroubled || serving < (baseline?.running?.[key] ?? 0)) return true
-  return [baseline?.broken, baseline?.failedFirst, baseline?.excuses].some((damage) => damage?.[key] !== undefined)
+  return [baseline?.broken, baseline?.failedFirst].some((damage) => damage?.[key] !== undefined)
 }
 
 /** False if the pods alone show that nothing is new. So old damage costs no request. */
 export function needsJudgement(pods: readonly PodRecord[], past: Past, timing: Timing, scrutiny: Scrutiny): boolean {
-  const { before, failedFirst, excuses, had } = past
+  const { before, failedFirst, had } = past
   if (before === 'asItIs') return false
-  if (failedFirst.length > 0 || excuses !== undefined) return true
+  if (failedFirst.length > 0) return true
   const isFine = (pod: PodRecord): boolean =>
     isAtLeast('steady', pod, timing) || (scrutiny === 'failures' && healthOf(pod, timing) === 'starting')
   const fine = pods.filter(isFine).length

@@ -39,12 +39,16 @@ export function addressesOf(
     const pods = (await cluster.controlPlanePods(signal)).filter((pod) => pod.component === component)
     if (pods.length === 0) {
       const why = `no control-plane or etcd node has a static pod of ${component} in kube-system`
-      throw new PortError('notFound', `${why}; list the addresses in ${field}`)
+      throw new PortError('notFound', `${why}; list the addresses in ${field}`, { hasAdvice: true })
     }
     return pods.map((pod) => {
       const url = urlOf(pod)
       if (isPlainAddress(url)) return { name: pod.node, url: withoutSlash(url) }
-      throw new PortError('notFound', `static pod ${pod.name} contains no valid address; list its address in ${field}`)
+      throw new PortError(
+        'notFound',
+        `static pod ${pod.name} contains no valid address; list its address in ${field}`,
+        { hasAdvice: true },
+      )
     })
   }
 }

@@ -33,11 +33,15 @@ export function apiServerMembers(
     const sharing = servers.find(({ uses }) => uses === 'others')
     if (sharing !== undefined) {
       const why = `the API server on ${sharing.name} does not use only its own etcd member (--etcd-servers), so it cannot show whether this member works`
-      return { kind: 'unknown', why: `${why}; ${OTHER_PROVIDER}` }
+      return { kind: 'unknown', why: `${why}; ${OTHER_PROVIDER}`, hasAdvice: true }
     }
     if (!isConfirmed && servers.every(({ uses }) => uses === 'unknown')) {
       const why = 'no static pod shows that each API server uses only its own etcd member'
-      return { kind: 'unknown', why: `${why}; confirm this with etcd.localMembers: true, or ${OTHER_PROVIDER}` }
+      return {
+        kind: 'unknown',
+        why: `${why}; confirm this with etcd.localMembers: true, or ${OTHER_PROVIDER}`,
+        hasAdvice: true,
+      }
     }
     const members = servers.map(async (server) => {
       const answer = isConfirmed || server.uses === 'own' ? await readyz(server.url, signal).catch(() => null) : null

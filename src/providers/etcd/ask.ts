@@ -65,7 +65,9 @@ export function fromWorker(addresses: Addresses, http: HttpClient): Transport {
       })),
     whyNone: (errors) => {
       const closed = errors.find(({ message }) => CLOSED.test(message))
-      return closed === undefined ? errors.at(-1) : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`)
+      return closed === undefined
+        ? errors.at(-1)
+        : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`, { hasAdvice: true })
     },
   }
 }

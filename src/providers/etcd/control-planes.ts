@@ -116,7 +116,8 @@ function controlPlane(
 /** Returns the result of `answer`. If `answer` fails with a `PortError`, returns `kind` and the error message. */
 async function orWhy<T, Kind extends string>(kind: Kind, signal: AbortSignal, answer: Promise<T>) {
   const found = await answer.catch((error: unknown) => {
-    if (error instanceof PortError) return { kind, why: error.message }
+    if (error instanceof PortError)
+      return { kind, why: error.message, ...(error.hasAdvice && { hasAdvice: true as const }) }
     throw error
   })
   // Do not report an aborted request as a failure of the server.

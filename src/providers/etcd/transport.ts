@@ -44,6 +44,7 @@ export function jsonIn<T>(answer: z.ZodType<T>, { url, status, text }: Response)
     throw new PortError(
       'unreachable',
       `${url} refuses a client certificate with a common name, because user authentication is on; set etcd.provider to etcd-metrics`,
+      { hasAdvice: true },
     )
   if (status !== 200) throw new PortError('unreachable', `${url} returned ${status} instead of 200`)
   try {

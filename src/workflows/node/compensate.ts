@@ -1,4 +1,4 @@
-import { sayBoth } from '../../core/text/sentences.ts'
+import { sayCauseAfter } from '../../core/text/sentences.ts'
 import type { FailedStep } from '../outcome.ts'
 import type { Strategy } from '../strategies/strategy.ts'
 import { markFailed } from './mark-failed.ts'
@@ -29,7 +29,7 @@ export async function compensate(node: RollingNode, strategy: Strategy, error: u
       break
     }
     // This step waits until the provider responds again.
-    const power = await markFailed(rollout, node.job, { ...failed, message: sayNotBack(failed.message, notBack.why) })
+    const power = await markFailed(rollout, node.job, { ...failed, message: `${failed.message}; ${notBack.why}` })
     if (!notBack.isOpen || power !== 'stopped') break
   }
   return 'failed'
@@ -43,7 +43,8 @@ async function returnAsBefore(
 ): Promise<NotBack | 'asBefore' | 'healthy'> {
   const compensated = await strategy.compensate(node, failed).catch((error: unknown) => {
     const { type, message } = failureOf(error)
-    return { kind: 'broken' as const, why: message, isOpen: type === 'Unreachable' || type === 'OutcomeUnknown' }
+    const why = message === failed.message ? 'restoring the node failed for the same reason' : message
+    return { kind: 'broken' as const, why, isOpen: type === 'Unreachable' || type === 'OutcomeUnknown' }
   })
   if (compensated.kind === 'broken') return compensated
   try {
@@ -53,11 +54,8 @@ async function returnAsBefore(
   } catch (error) {
     const { message } = failureOf(error)
     const state = compensated.kind === 'asBefore' ? 'again with the old settings' : 'with the change'
-    return { why: `the machine runs ${state}, but its node did not pass the checks: ${message}` }
+    return {
+      why: `the machine runs ${state}, but its node did not pass the checks${sayCauseAfter(failed.message, message)}`,
+    }
   }
-}
-
-/** The way back often fails for the same reason as the change. Do not print that reason twice. */
-function sayNotBack(failure: string, notBack: string): string {
-  return notBack === failure ? `${failure}; restoring the node failed for the same reason` : sayBoth(failure, notBack)
 }

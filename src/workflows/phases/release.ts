@@ -67,7 +67,7 @@ async function cleanUp(
   display.explainEnd(lastErrorOf(ending, rollout, target.cluster))
   display.enter('releasing')
   const outcome = {
-    lastError: display.lastError,
+    ...display.error,
     clearLastError: ending.kind === 'done',
     nodeSeconds: averageSeconds(fleet.nodeTimes),
   }

@@ -1,6 +1,7 @@
 import type { Started } from '../../api/activities.ts'
 import { offeringsToTry } from '../../core/model/batch.ts'
 import { NO_SETTINGS } from '../../core/model/pool.ts'
+import { sayCauseAfter } from '../../core/text/sentences.ts'
 import type { RollingNode } from '../node/rolling-node.ts'
 import { failureOf, StepFailed } from '../node/step-failed.ts'
 import { takeDown } from '../node/take-down.ts'
@@ -44,14 +45,17 @@ async function compensate(node: RollingNode, failed: FailedStep): Promise<Compen
   const options = { summary: `${node.name} → ${offering}`, budgetSeconds: node.rollout.spec.limits.machineSeconds * 2 }
   const restored = await node.run('restore', step('restoreMachine', options, node.job))
   const broken = (why: string): Compensated => ({ kind: 'broken', why })
+  const because = (cause: string): string => sayCauseAfter(failed.message, cause)
   if (restored.notRestored !== undefined) {
-    const then = restored.kind === 'running' ? 'so it started' : `and could not start (${restored.why})`
-    return broken(
-      `noderoll could not restore the old settings (${restored.notRestored}), ${then} the machine with the settings that it has`,
-    )
+    const machine = 'the machine with the settings that it has'
+    const then =
+      restored.kind === 'running'
+        ? `so it started ${machine}`
+        : `and could not start ${machine}${because(restored.why)}`
+    return broken(`noderoll could not restore the old settings${because(restored.notRestored)}, ${then}`)
   }
   if (restored.kind === 'noCapacity') {
-    const why = `could not start the machine again with its old offering ${offering}: ${restored.why}`
+    const why = `could not start the machine again with its old offering ${offering}${because(restored.why)}`
     return broken((await startsWithNewOffering(node, failed)) ? `${why}; noderoll started it with a new offering` : why)
   }
   if (!restored.wasDown) return broken('noderoll did not roll back the running machine')

@@ -41,7 +41,9 @@ export function controlHosts(
       ...external.map(({ name, url }) => `${name}=${new URL(url).hostname}`),
     ]
     if (hosts.length === 0)
-      throw new PortError('notFound', 'no Node has a control-plane or etcd role; list the hosts in etcd.hosts')
+      throw new PortError('notFound', 'no Node has a control-plane or etcd role; list the hosts in etcd.hosts', {
+        hasAdvice: true,
+      })
     return (await shells(hosts)).map((shell) => ({
       ...shell,
       aliases: [shell.address, ...(nodes.find(({ name }) => name === shell.name)?.addresses ?? [])],

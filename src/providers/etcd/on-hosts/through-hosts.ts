@@ -40,7 +40,8 @@ export function throughHosts(hosts: ControlHosts): Transport {
       const others = errors.filter((error) => !(error instanceof NoEtcd))
       const reasons = (others.length > 0 ? others : errors).map(({ message }) => message)
       const why = sayNames(reasons, MOST_REASONS) || 'the spec lists no control-plane host'
-      return new PortError('unreachable', others.length > 0 ? why : `${why}. ${NO_ETCD}`)
+      const hasAdvice = others.length === 0 || others.some((error) => error instanceof PortError && error.hasAdvice)
+      return new PortError('unreachable', others.length > 0 ? why : `${why}. ${NO_ETCD}`, { hasAdvice })
     },
   }
 }
@@ -75,7 +76,7 @@ async function provenReport(host: ControlHost, signal: Deadline): Promise<HostRe
     throw error instanceof DeadlineError ? new PortError('unreachable', `${host.name}: ${error.message}`) : error
   })
   const why = host.whyAnother(report)
-  if (why !== null) throw new PortError('unreachable', why)
+  if (why !== null) throw new PortError('unreachable', why, { hasAdvice: true })
   return report
 }
 

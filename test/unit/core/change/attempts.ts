@@ -1,5 +1,6 @@
 import { withClosed } from '../../../../src/core/change/closed.ts'
 import { type ChangeEvent, withEvents } from '../../../../src/core/change/events.ts'
+import { withoutReplacedGuesses } from '../../../../src/core/change/guess.ts'
 import { changesOf, withStoredChanges } from '../../../../src/core/change/migration.ts'
 import { changesOfJob } from '../../../../src/core/change/of-job.ts'
 import { afterOpening, withOpened } from '../../../../src/core/change/opening.ts'
@@ -55,7 +56,8 @@ export class Attempts {
     const { members, record, changes, machineGroups, nowMs } = this
     const pools = effectivePools(goalOf(spec).askedPools(spec.pools, record), record, members)
     const facts = { members, outsiders: [], pools, record: { value: record }, changes, machineGroups, nowMs }
-    const known = { ...facts, ...changesOfJob(facts, spec), signals: new Map() }
+    const ofJob = { ...facts, ...changesOfJob(facts, spec), signals: new Map() }
+    const known = { ...ofJob, changes: withoutReplacedGuesses(ofJob, spec) }
     return { ...known, ...assessJob(known, spec) }
   }
 

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/core/forecast/move-doubts.ts'
 import { withRuns } from '../../../../src/core/forecast/new-nodes.ts'
 import type { MoveFacts } from '../../../../src/core/forecast/old-nodes.ts'
-import { DRAIN_MARK } from '../../../../src/core/model/drain-mark.ts'
+import { FILES_MARK } from '../../../../src/core/model/drain-mark.ts'
 import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import type { StoredDrain } from '../../../../src/core/model/node-drain.ts'
 import type { PodTemplate } from '../../../../src/core/model/pod-template.ts'
@@ -22,7 +22,7 @@ const MOVE_SECONDS = 900
 const old = (more?: Partial<NodeRecord>): NodeRecord => aNode('w-1', { labels: { pool: 'old' }, ...more })
 const fresh = (more?: Partial<NodeRecord>): NodeRecord => aNode('n-1', { labels: { pool: 'new' }, ...more })
 const FOR_OLD = { nodeTerms: [{ matchLabels: { pool: 'old' }, matchExpressions: [] }] }
-const WITH_FILES = { [DRAIN_MARK]: '{"files":["shop/web"]}' }
+const WITH_FILES = { [FILES_MARK]: '{"files":["shop/web"]}' }
 const FAILS = { ready: false, hasFailed: true } as const
 
 const web = (more?: Partial<PodRecord>): PodRecord => aPod({ nodeName: 'n-1', ...more })

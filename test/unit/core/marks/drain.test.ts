@@ -8,6 +8,7 @@ import {
 } from '../../../../src/core/marks/drain.ts'
 import { DRAIN_MARK, drainMarkOf, filesLeftOn, isEmptied } from '../../../../src/core/model/drain-mark.ts'
 import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../../../../src/core/model/node.ts'
+import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.ts'
 import { ACTED, aNode, anAttempt, CORDONED_BY_US, FAILED, someMarks } from '../../../support/builders.ts'
 
 const DISRUPT = 'karpenter.sh/do-not-disrupt'
@@ -106,9 +107,8 @@ it.each<[string, NodeRecord, boolean]>([
 
 describe('the files that a move has left on an old node', () => {
   const moved = emptied(after(OPEN, closeChange(OPEN, true, true, ['shop/web'])))
-  const ofRelease = aNode('w-1', {
-    annotations: { [DRAIN_MARK]: '{"state":"open","isMove":true,"files":["shop/web"]}' },
-  })
+  const annotations = { [DRAIN_MARK]: '{"state":"open","isMove":true,"files":["shop/web"]}' }
+  const ofRelease = readNode({ metadata: { name: 'w-1', annotations } })
 
   it.each<[string, NodeRecord]>([
     ['a repeated move', emptied(closed(ended(moved, 'doubted'), true))],

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { withTodaysBaselines } from '../../../../src/core/change/migration.ts'
 import { MOST_RUNNING } from '../../../../src/core/model/baseline.ts'
 import { type Change, newChange } from '../../../../src/core/model/change.ts'
 import { keyOf } from '../../../../src/core/model/machine-key.ts'
+import { EMPTY_RECORD } from '../../../../src/core/model/record.ts'
 import {
   afterAcceptance,
   afterLook,
@@ -62,6 +64,12 @@ it.each<[string, Pod[], Record<string, number>, number | undefined]>([
 
   expect(withNewcomers({ ...EMPTY, running }, own).running?.[KEY]).toBe(noted)
 })
+
+function ofOlderRelease(keys: readonly string[]): typeof EMPTY {
+  const stored = { ...EMPTY, excuses: { [KEY]: keys } }
+  const nodes = ['old-1', 'old-2', 'new-1', 'new-2'].map((name) => ({ name }))
+  return withTodaysBaselines({ ...EMPTY_RECORD, baselines: [stored] }, nodes).baselines?.[0] ?? EMPTY
+}
 
 describe('the baseline', () => {
   it.each<[string, Pod[], Situation, number | undefined]>([
@@ -182,13 +190,13 @@ describe('the baseline', () => {
     ['takes no pod for a node', ['web-0', 'old-1', 'web-1', 'web-2'], 'harmed'],
     ['finds a node after a template', ['web-0', 'old-1', 'v2', 'web-1', 'new-1'], 'tolerated'],
   ])('%s in the excuses of version 0.6.0', (_, keys, verdict) => {
-    const past = pastIn({ ...EMPTY, excuses: { [KEY]: keys } })
+    const past = pastIn(ofOlderRelease(keys))
 
     expect(judged([fails('old-1'), fails('new-1')], { wanted: 8, past }).verdict).toBe(verdict)
   })
 
   it('excuses only one pod for each that version 0.6.0 has noted', () => {
-    const past = pastIn({ ...EMPTY, excuses: { [KEY]: ['web-0', 'new-1'] } })
+    const past = pastIn(ofOlderRelease(['web-0', 'new-1']))
 
     expect(judged([fails('new-1'), fails('new-2')], { wanted: 8, past }).verdict).toBe('harmed')
   })
@@ -198,7 +206,7 @@ describe('the baseline', () => {
       'this version',
       () => look(EMPTY, [fails('new-1')], { around: { changed: new Map(), unchanged: new Set(['new-1']) } }),
     ],
-    ['version 0.6.0', () => ({ ...EMPTY, excuses: { [KEY]: ['web-0', 'new-1'] } })],
+    ['version 0.6.0', () => ofOlderRelease(['web-0', 'new-1'])],
   ])('keeps a failure that %s has seen before the change of its node, until it heals', (_, store) => {
     const stored = store()
     const later = look(stored, [fails('new-1')])
