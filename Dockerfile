@@ -1,5 +1,5 @@
 # Image of the noderoll worker. It includes the noderoll command, for `kubectl exec`.
-# To build it: docker build -t noderoll:0.14.0 .
+# To build it: docker build -t noderoll:0.15.0 .
 ARG BUILD=docker.io/library/node:26
 ARG BASE=docker.io/library/node:26-slim
 

@@ -3,7 +3,7 @@ resources: [namespace.yaml, rbac.yaml, records.yaml, test-pod.yaml, worker.yaml]
 images:
   - name: noderoll
     newName: noderoll
-    newTag: 0.14.0
+    newTag: 0.15.0
 patches:
   # Write the address and the namespace of your Temporal server here. docs/reference/cli.md lists all settings of the worker.
   - patch: |

@@ -51,7 +51,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: noderoll }
       containers:
         - name: worker
-          image: noderoll:0.14.0
+          image: noderoll:0.15.0
           imagePullPolicy: IfNotPresent
           args: [worker]
           env:
