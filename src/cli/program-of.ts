@@ -1,5 +1,4 @@
 import { Command, Help } from 'commander'
-import { trustSystemCas } from '../http/system-cas.ts'
 import { examplesOf } from './input/examples.ts'
 import { insteadOf } from './input/guesses.ts'
 import { addGlobalOptions } from './input/options.ts'
@@ -8,6 +7,7 @@ import type { KnownSpec } from './output/known-spec.ts'
 import { foldLines, terminalWidth } from './output/layout.ts'
 import { helpWithCommandsFirst } from './output/main-help.ts'
 import { withOwnName } from './output/own-name.ts'
+import { trustSystemCas } from './system-cas.ts'
 
 /** The headings of `--help`, with their commands. */
 export type CommandGroups = Readonly<Record<string, readonly ((program: Command) => void)[]>>

@@ -1,11 +1,13 @@
 import type { Problem } from '../core/model/problem.ts'
-import { poolSchema } from './schema.ts'
+import { poolSchema, rolloutSchema } from './schema.ts'
 
 const WRITE_A_TASK = 'put the program into a task folder, and name this folder in task (docs/reference/tasks.md)'
 
-/** Fields that people write at the top of a spec, and what to do instead. */
+/** Unknown fields that people write at the top of a spec, and what to do instead. */
 const INSTEAD = new Map<string, string>([
-  ...Object.keys(poolSchema.shape).map((name) => [name, `move it into a pool, as pools.worker.${name}`] as const),
+  ...Object.keys(poolSchema.shape)
+    .filter((name) => !(name in rolloutSchema.shape))
+    .map((name) => [name, `move it into a pool, as pools.worker.${name}`] as const),
   ['context', 'write kubernetes.context'],
   ['kubeconfig', 'write kubernetes.kubeconfig'],
   ['provider', 'write machines.provider'],
@@ -17,6 +19,6 @@ const INSTEAD = new Map<string, string>([
 
 /** Names the right place of an unknown field. */
 export function withRightPlace(problem: Problem): Problem {
-  const fix = problem.what === 'is not a known field' ? INSTEAD.get(problem.where) : undefined
+  const fix = INSTEAD.get(problem.where)
   return fix === undefined ? problem : { ...problem, fix }
 }

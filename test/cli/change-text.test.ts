@@ -44,12 +44,13 @@ describe('the printed open change', () => {
 
   const pool = { pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 0, settings: null } as const
   const reason = (why: string, ...names: string[]) => ({ group: 'outOfDate', why, names, count: names.length }) as const
+  const waiting = (...names: string[]) => ({ ...reason('not changed yet', ...names), onlyWaits: true }) as const
   it.each<[string, OpenChange, AccountReason[], string[]]>([
-    ['a trial', OPEN_CHANGE, [reason('not changed yet', 'w-2', 'w-3')], ['  out of date in worker: w-2, w-3']],
+    ['a trial', OPEN_CHANGE, [waiting('w-2', 'w-3')], ['  out of date in worker: w-2, w-3']],
     [
       'a failure and a restore',
       FAILED_CHANGE,
-      [reason('not changed yet', 'w-3'), reason('the change has failed', 'w-2')],
+      [waiting('w-3'), reason('the change has failed', 'w-2')],
       ['  out of date: w-2 (the change has failed)', '  out of date in worker: w-3'],
     ],
   ])('leaves it to the count of the nodes to name each remaining node once, after %s', (_, open, reasons, named) => {

@@ -1,5 +1,4 @@
 import type { PlanReport } from '../../api/activities.ts'
-import { GRANT_PERMISSION } from '../../core/access/permissions.ts'
 import { type Finding, isRefusal, sayFinding } from '../../core/findings/finding.ts'
 
 const CODES = ['missingPermission', 'missingRecord', 'testPodNotAllowed']
@@ -28,5 +27,5 @@ export function splitOffPermissions(plan: PlanReport): SplitPlan {
 }
 
 function withoutUsualRemedy(finding: Finding): string {
-  return finding.remedy === GRANT_PERMISSION ? finding.reason : sayFinding(finding)
+  return finding.cause === 'usualRole' ? finding.reason : sayFinding(finding)
 }

@@ -14,7 +14,7 @@ import { keyOf, type MachineKey } from '../model/machine-key.ts'
 import { isOutOfDate, type Member, type Reach } from '../model/member.ts'
 import type { NodeRecord } from '../model/node.ts'
 import { isIncluded, isRolled, type JobSpec } from '../model/spec.ts'
-import { type AccountReason, type NamedNodes, NOT_CHANGED_YET, type NodeAccount } from './account.ts'
+import type { AccountReason, NamedNodes, NodeAccount } from './account.ts'
 import { hasSmallNodeAmong } from './small-nodes.ts'
 import { nodesSoFar, someNodes } from './so-far.ts'
 import { type Subject, subjectsOf } from './subjects.ts'
@@ -41,7 +41,8 @@ export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
 }
 
 type Standing =
-  { readonly group: 'changed' | 'current' } | (Pick<AccountReason, 'group' | 'why'> & { readonly isOfJob?: boolean })
+  | { readonly group: 'changed' | 'current' }
+  | (Pick<AccountReason, 'group' | 'why' | 'onlyWaits'> & { readonly isOfJob?: boolean })
 
 type Counted = Standing & { readonly name: string; readonly isExempt: boolean }
 
@@ -74,7 +75,9 @@ export function namedNodesOf(facts: AccountFacts, asked: AccountedJob): NamedNod
     names: all.filter((one) => one.group === group).map(({ name }) => name),
   }))
   const withReasons = (['outOfDate', 'notChecked'] as const).flatMap((group) => reasonsOf(group, all, all.length))
-  return [...withReasons.map(({ count: _, ...named }) => named), ...plain].filter(({ names }) => names.length > 0)
+  return [...withReasons.map(({ group, why, names }) => ({ group, why, names })), ...plain].filter(
+    ({ names }) => names.length > 0,
+  )
 }
 
 function standingsOf(facts: AccountFacts, asked: AccountedJob | null): Counted[] {
@@ -141,8 +144,9 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
       return { group: 'notChecked', why: 'the host could not be read', isOfJob }
     const due = roles.filter(isDue)
     if (due.length > 0) {
-      const why = skipped.get(name) ?? whyLeftOut(due, asked) ?? NOT_CHANGED_YET
-      return { group: 'outOfDate', why, isOfJob: hasRoleOfJob(due) }
+      const why = skipped.get(name) ?? whyLeftOut(due, asked)
+      const reason = why ? { why } : ({ why: 'not changed yet', onlyWaits: true } as const)
+      return { group: 'outOfDate', ...reason, isOfJob: hasRoleOfJob(due) }
     }
     // An autoscaler can add a machine after the last check. It has the new model, so the job owes it nothing.
     if (reached.includes('added')) return { group: 'outOfDate', why: NOT_VERIFIED }
@@ -212,9 +216,11 @@ function reasonsOf(group: AccountReason['group'], all: readonly Counted[], mostN
     const rest = reasons.splice(MOST_REASONS - 1)
     reasons.push(['other reasons', rest.flatMap(([, names]) => names)])
   }
+  const waiting = new Set(all.flatMap((one) => ('why' in one && one.onlyWaits ? one.name : [])))
   return reasons.map(([why, names]) => ({
     group,
     why: why.slice(0, LONGEST_REASON),
+    ...(names.every((name) => waiting.has(name)) && { onlyWaits: true }),
     count: names.length,
     names: names.slice(0, mostNames),
   }))

@@ -29,12 +29,11 @@ export function isComplete(account: NodeAccount | undefined): boolean {
   return account?.missed?.count === 0
 }
 
-/** The reason of a node that only waits for its turn. */
-export const NOT_CHANGED_YET = 'not changed yet'
-
 export interface AccountReason {
   readonly group: 'outOfDate' | 'notChecked'
   readonly why: string
+  /** Set if these nodes only wait for their turn. */
+  readonly onlyWaits?: true
   readonly count: number
   /** The first 20 names. */
   readonly names: readonly string[]
