@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { PlanReport } from '../../api/activities.ts'
 import { checkRollout } from '../../client/check-request.ts'
 import { NoderollError } from '../../client/noderoll-error.ts'
 import { type Lock, sayOwner } from '../../core/cluster/lock.ts'
@@ -56,6 +57,17 @@ export class DrainQueue {
     }
   }
 
+  /** Another job can take the lock just before the plan. A drain then waits for that job too, and plans again. */
+  async planInTurn(
+    plan: () => Promise<PlanReport>,
+    read: () => Promise<Lock | null>,
+    session: LocalSession,
+  ): Promise<PlanReport> {
+    const report = await plan()
+    const isStale = isLocked(report) && (await this.untilFree(read, session)) !== 'held'
+    return isStale ? this.planInTurn(plan, read, session) : report
+  }
+
   #waitFor(holder: string): void {
     this.#beganMs ??= performance.now()
     const time = `${sayTimeSpan(this.#seconds)} (--timeout)`
@@ -67,6 +79,10 @@ export class DrainQueue {
       this.#output.note(`noderoll: ${this.#cluster} is locked by ${holder}. Waiting for up to ${time}`)
     this.#said = holder
   }
+}
+
+export function isLocked({ findings }: PlanReport): boolean {
+  return findings.some(({ code }) => code.startsWith('locked'))
 }
 
 /** A wrong clock only ends the wait early, or late. The Lease itself is never taken by a clock. */

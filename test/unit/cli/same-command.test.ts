@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Command } from 'commander'
 import { afterAll, expect, it } from 'vitest'
 import { addJobOptions, readJob } from '../../../src/cli/input/job-options.ts'
+import { sameCommand } from '../../../src/cli/input/repeated-options.ts'
 import { changeLines, waysOn } from '../../../src/cli/output/change-text.ts'
 import { KnownSpec } from '../../../src/cli/output/known-spec.ts'
 import { checkRollout } from '../../../src/client/check-request.ts'
@@ -36,6 +37,17 @@ it.each([
   const spec = checkRollout(await readJob(path, { ...options, knownSpec: new KnownSpec() }))
 
   expect(commandOf(spec, process.cwd())?.join(' ')).toBe(`noderoll run --file SPEC ${line}`)
+})
+
+it.each([
+  [{ taskLog: true }, ['--task-log']],
+  [{ taskLog: false }, ['--no-task-log']],
+  [{ strict: true }, ['--strict']],
+])('the advice repeats the options %j', (options, words) => {
+  const machines = { provider: 'ssh', nodes: ['w-1'] } as const
+  const spec = checkRollout({ cluster: 'prod', kubernetes: { context: 'prod' }, machines, reboot: true, rollout: true })
+
+  expect(sameCommand('run', spec, options)).toEqual([...(sameCommand('run', spec, {}) ?? []), ...words])
 })
 
 it('open changes of different jobs each show their own command', () => {

@@ -78,3 +78,17 @@ it.each<[string, object, string[]]>([
   for (const one of says)
     await expect(checked).rejects.toMatchObject({ type: 'InvalidSpec', message: expect.stringContaining(one) })
 })
+
+it.each([
+  ['refuses it in a new spec', false, 'contains a password'],
+  ['lets a rollout that has begun finish its machines', true, 'accepted'],
+])('a password in a target: %s', async (_, hasBegun, end) => {
+  const activity = new MockActivityEnvironment(undefined, { logger: new DefaultLogger('ERROR') })
+  const machines = { provider: 'program', program: 'libvirt', targets: ['qemu+ssh://ops:secret@host/system'] }
+  const spec = { ...SPEC, etcd: undefined, machines, pools: { worker: {} } }
+  const world = { ...createWorld({} as Executions, TEST_ACCESS), checkTarget: () => [] }
+
+  const checked = activity.run(checkSpec(world), { spec, hasBegun }, { seconds: 600 })
+
+  expect(await checked.then(() => 'accepted', String)).toContain(end)
+})

@@ -79,7 +79,14 @@ it.each<[string, Partial<PodRecord>, typeof HELD | { kind: 'later'; why: string 
   ['that member on a disk that is erased', MEMBER, HELD, true, false],
   ['a writer whose webhook stays down', { writesTo: 'data', uid: 'stalled' }, WEBHOOK, false, true],
   ['one whose webhook may only move', { writesTo: 'data' }, WEBHOOK, false, false],
-  ['one beside a busy API server', { writesTo: 'data', uid: 'stalled' }, { kind: 'later', why: 'busy' }, false, false],
+  ['a pod without data beside that webhook', { uid: 'stalled' }, WEBHOOK, false, false],
+  [
+    'a writer beside a busy API server',
+    { writesTo: 'data', uid: 'stalled' },
+    { kind: 'later', why: 'busy' },
+    false,
+    false,
+  ],
 ])('knows whether an undo leaves %s', (_, pod, standing, erasesDisk, stays) => {
   const facts = { ...around, erasesDisk, stalling: new Set(['stalled']) }
 
