@@ -19,7 +19,7 @@ const SHORTER = sized({ full: [], tiny: ['--ready-timeout', '1m'] })
 const AS_REAL_KUBELETS = { leaseRenewMs: 10_000 }
 const CASES = { rack, reads, large, move }
 const ALL = sized({
-  full: ['rack=12', 'rack=40', 'reads=5', 'large=500', 'move=50', 'move=200'],
+  full: ['rack=12', 'rack=40', 'reads=50', 'large=500', 'move=50', 'move=200'],
   tiny: ['rack=1', 'reads=2'],
 })
 
@@ -76,9 +76,12 @@ async function reads(run: Run): Promise<void> {
   await addNodes(run, run.size)
   await addApps(run.kube, 4, 0)
   for (const [name, args] of Object.entries({ dry_run: ['drain', 'w-1', '--dry-run'], status: ['status'] })) {
-    const times: number[] = []
-    for (let count = 0; count < 5; count++) times.push(succeeded(await timed(run.kube, 'noderoll', args)).seconds)
-    run.print(name, times.sort((a, b) => a - b)[2] ?? Number.NaN, 's')
+    const runs: Timed[] = []
+    for (let count = 0; count < 5; count++) runs.push(succeeded(await timed(run.kube, 'noderoll', args)))
+    const median = (key: 'seconds' | 'cpuSeconds'): number =>
+      runs.map((one) => one[key]).sort((a, b) => a - b)[2] ?? Number.NaN
+    run.print(name, median('seconds'), 's')
+    run.print(`${name}_cpu`, median('cpuSeconds'), 's')
   }
 }
 

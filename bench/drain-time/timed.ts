@@ -21,6 +21,8 @@ export interface Timed {
   readonly requests: number
   readonly listsOfPods: number
   readonly receivedMB: number
+  /** Of the command's own process. */
+  readonly cpuSeconds: number
   readonly peakMB: number
   readonly databaseMB: number
 }
@@ -66,6 +68,7 @@ export async function timed(kube: ControlPlane, tool: Tool, args: readonly strin
       requests: sent.length,
       listsOfPods: sent.filter(({ uri }) => isListOfPods(uri)).length,
       receivedMB: relay.bytesReceived / 1e6,
+      cpuSeconds: Number(/^cpu (\S+)/m.exec(said.stderr)?.[1]),
       peakMB: Number(/^peak (\S+)/m.exec(said.stderr)?.[1]),
       databaseMB: await megabytesOfDatabase(join(home, '.local/state/noderoll')),
     }
