@@ -3,8 +3,8 @@ import { inheritanceOf } from '../../core/change/inheritance.ts'
 import { withStoredChanges, withTodaysBaselines } from '../../core/change/migration.ts'
 import { inheritedRules } from '../../core/change/rules.ts'
 import { begunJob } from '../../core/goals/selection.ts'
+import { isInProgress } from '../../core/marks/acting.ts'
 import { isSameRollout } from '../../core/model/holder.ts'
-import type { Member } from '../../core/model/member.ts'
 import type { Job } from '../../core/model/spec.ts'
 import { commandOf } from '../../core/remedies/again.ts'
 import { readFacts } from '../cluster/facts.ts'
@@ -37,12 +37,10 @@ export const readHandOver = defineStep<'readHandOver'>(
 
     const own = changes.filter((change) => isOwn(change, holder))
     const steering = inheritedRules(own, spec)
-    const isBegun = ({ node }: Member): boolean =>
-      isSameRollout(node?.marks.acting?.rollout ?? null, holder) && node?.marks.failure === null
     return {
       spec: { job, ...(steering && { steering }) },
       inheritance: inheritanceOf(own, facts.members),
-      inProgress: facts.members.filter(isBegun).map(({ machine }) => machine.id),
+      inProgress: facts.members.filter(({ node }) => isInProgress(node, holder)).map(({ machine }) => machine.id),
     }
   },
 )

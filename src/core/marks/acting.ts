@@ -1,5 +1,6 @@
 import { isExcluded } from '../drain/routes.ts'
 import type { BatchJob } from '../model/batch.ts'
+import { isSameRollout } from '../model/holder.ts'
 import { isMarked } from '../model/marks.ts'
 import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.ts'
 import { rulesOf } from '../strategies/rules.ts'
@@ -58,4 +59,9 @@ export function adopt(node: NodeRecord, job: BatchJob, run: string): Transition 
 export function mayBeDone({ bootId, marks }: NodeRecord, { node, baseline, token }: BatchJob): boolean {
   const hasRebooted = bootId !== null && baseline.bootId !== null && bootId !== baseline.bootId
   return hasRebooted && ((marks.acting?.token === token && rulesOf(node).showsChange) || !isMarked(marks))
+}
+
+/** True if this rollout has begun to change the machine of the node, and has not failed there. */
+export function isInProgress(node: NodeRecord | null, rollout: string): boolean {
+  return isSameRollout(node?.marks.acting?.rollout ?? null, rollout) && node?.marks.failure === null
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { removeActing, writeActing } from '../../../../src/core/marks/acting.ts'
+import { isInProgress, removeActing, writeActing } from '../../../../src/core/marks/acting.ts'
 import type { How } from '../../../../src/core/model/batch.ts'
 import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import {
@@ -9,6 +9,7 @@ import {
   aNode,
   anAttempt,
   CORDONED_BY_US,
+  FAILED,
   QUARANTINE,
   someMarks,
 } from '../../../support/builders.ts'
@@ -79,5 +80,17 @@ describe('the annotation noderoll.io/acting', () => {
 
     expect(changedBy(node, removeActing(node, token))).toEqual(aNode('w-1', CORDONED))
     expect(removeActing(node, 'token-2')).toEqual({ kind: 'nothing' })
+  })
+})
+
+describe('the machines that a rollout finishes after an upgrade', () => {
+  it.each<[string, NodeRecord | null, string, boolean]>([
+    ['include one that it has stopped', aNode('w-1', { marks: ACTED }), rollout, true],
+    ['omit one whose node has failed', aNode('w-1', { marks: FAILED }), rollout, false],
+    ['omit one whose node is only cordoned', aNode('w-1', CORDONED), rollout, false],
+    ['omit one that another rollout has stopped', aNode('w-1', { marks: ACTED }), `${rollout}-later`, false],
+    ['omit one without a node', null, rollout, false],
+  ])('%s', (_, node, holder, expected) => {
+    expect(isInProgress(node, holder)).toBe(expected)
   })
 })
