@@ -36,6 +36,19 @@ describe('the pods of a drained node', () => {
     expect(end.seconds - (end.moves.at(-1)?.at ?? 0)).toBeCloseTo(8 + 30 + 2, -1)
   })
 
+  it('repeats a refused eviction within a second after its PDB allows it', async () => {
+    const apps = [{ name: 'web', on: Array(3).fill('w-1'), start: 21, budget: true } as const]
+    // Otherwise, noderoll itself waits for each new pod, and the PDB refuses nothing.
+    const spec = { workloads: { skip: [{ namespace: 'default' }] } }
+
+    const [end] = await playDrains({ apps, steps: [drain({ names: ['w-1'] }, { spec })], isExact: true })
+
+    const [first = 0, second = 0, third = 0] = end.moves.map(({ at }) => at)
+    expect(end).toMatchObject({ type: 'done', fewest: { web: 2 } })
+    // A pod is Ready 24 s after the eviction of the one before it.
+    expect([second - first, third - second].map(Math.floor)).toEqual([24, 24])
+  })
+
   it('drains its nodes together, at the pace of each workload', async () => {
     const names = ['w-1', 'w-2', 'w-3', 'w-4']
     const apps = [
