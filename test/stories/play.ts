@@ -99,6 +99,7 @@ class User implements Controls {
   readonly #beforeStep: ReturnType<typeof lifeBeforeSteps>
   #worker: StoryWorker
   #beforeMove = (): void => undefined
+  #afterReset = (): void => undefined
   #givenUp: readonly string[] = []
   #fromInit: Spec | undefined
 
@@ -115,6 +116,13 @@ class User implements Controls {
   loseWorker(): void {
     for (const lose of this.#worker.whenLost) lose()
     this.#worker = this.#startWorker()
+  }
+
+  upgrade(): void {
+    this.loseWorker()
+    // Stories also run on releases that do not export this signal.
+    this.execution = this.execution?.reset('cancel', { now: true, isHandOver: true })
+    this.#afterReset()
   }
 
   /** After so many rollouts, the user follows the first advice instead of the story. The timeline then has only that. */
@@ -287,14 +295,15 @@ class User implements Controls {
   }
 
   async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'progress' | 'result' | 'remedies'>> {
-    const execution = new Execution(() => this.#worker, this.#world.trace)
-    const plan = () => execution.send('plan') as End['plan']
-    this.execution = execution
+    this.execution = new Execution(() => this.#worker, this.#world.trace)
+    const plan = () => this.execution?.send('plan') as End['plan']
+    const run = () => CancellationScope.nonCancellable(() => orIncomplete(currentRollout(asPayload(spec))))
+    const ofNewRun = new Promise<RolloutResult>((resolve) => {
+      this.#afterReset = () => resolve(run())
+    })
     try {
-      const result = asPayload(
-        await CancellationScope.nonCancellable(() => orIncomplete(currentRollout(asPayload(spec)))),
-      )
-      const progress = execution.send('progress') as End['progress']
+      const result = asPayload(await Promise.race([run(), ofNewRun]))
+      const progress = this.execution.send('progress') as End['progress']
       const remedies = result.applications?.remedies ?? []
       return { type: typeOf(result), said: result.warnings.join('\n'), plan: plan(), progress, result, remedies }
     } catch (error) {

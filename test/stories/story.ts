@@ -192,6 +192,7 @@ export interface BadChange {
 export type Moment =
   | `${string} is cordoned`
   | `${string} stops`
+  | `${string} misses its stop`
   | `${string} returns`
   | `${string} is tainted`
   | `${string} is empty`
@@ -211,6 +212,12 @@ export interface LifeEvent {
     | 'cancel'
     | 'cancel now'
     | 'worker dies'
+    // A worker of a newer generation replaces the worker, and hands the rollout over. Only for a resize.
+    | 'upgrade'
+    // The Lease gets the holder `another-client`.
+    | 'lock is taken'
+    // The next request to stop the machine `on` never reaches its provider.
+    | 'stop is lost'
     // The app, or the fault of the change, does not exist before this event.
     | 'create'
     | 'change turns bad'

@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts'
 type List = keyof Account['nodes']
 
 /** With these fields, the story does not know which machine must get what. */
-const OTHER_CHANGES = ['pools', 'reboot', 'task', 'nodes', 'skipNodes']
+const OTHER_CHANGES = ['pools', 'reboot', 'task', 'nodes', 'skipNodes', 'onSoakFailure']
 
 export function misreportedNodes(account: Account | undefined, run: Run, { story, machines }: World): Wrong[] {
   const specs = [story, ...(story.runs ?? [])].map(({ spec }) => spec ?? {})

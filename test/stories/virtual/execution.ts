@@ -26,11 +26,14 @@ export const log = { debug: nothing, info: nothing, warn: nothing, error: nothin
 export class Execution {
   static current: Execution
   readonly info: object
+  /** True once a reset has replaced this run. Its code then never goes on. */
+  isReplaced = false
   readonly handlers = new Map<string, Handler>()
   readonly conditions = new Map<() => void, () => boolean>()
   /** As in Temporal, only an event lets the workflow test its conditions again. */
   hasNews = true
   readonly notifications: { readonly event: string; readonly text: string; readonly at: number }[] = []
+  readonly #earlySignals = new Map<string, unknown>()
   readonly #beganMs = Date.now()
   readonly #worker: () => StoryWorker
   readonly #trace: (line: string) => void
@@ -43,6 +46,21 @@ export class Execution {
     this.#worker = worker
     this.#trace = trace
     Execution.current = this
+  }
+
+  /** Resets the workflow to its start. The new run gets this signal before its first step. */
+  reset(signal: string, input: unknown): Execution {
+    this.isReplaced = true
+    const next = new Execution(this.#worker, this.#trace)
+    Object.assign(next.info, this.info, { runId: randomUUID() })
+    next.#earlySignals.set(signal, input)
+    return next
+  }
+
+  setHandler(name: string, handler: Handler): void {
+    this.handlers.set(name, handler)
+    if (this.#earlySignals.has(name)) handler(this.#earlySignals.get(name))
+    this.#earlySignals.delete(name)
   }
 
   /** Sends a signal or a query. */

@@ -41,7 +41,9 @@ export function startWorker(world: World): StoryWorker {
     },
     endpoints: { check: () => [] },
   }
-  return { activities: createActivities(ports as unknown as Ports), whenLost: new Set() }
+  // This step reads the history from before a reset, and a story has none.
+  const findLeftApiServer = async () => null
+  return { activities: { ...createActivities(ports as unknown as Ports), findLeftApiServer }, whenLost: new Set() }
 }
 
 function machinesOf(world: World): object {

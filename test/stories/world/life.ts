@@ -10,10 +10,12 @@ import { START_SECONDS, type World } from './world.ts'
 export interface Controls {
   cancel(now: boolean): void
   loseWorker(): void
+  upgrade?(): void
 }
 
 /** A new pod is Ready after this time, or has shown its fault. */
 const SHOWN_SECONDS = 10
+const LEASE = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll'
 const VANISH_MS = 60_000
 const FLAPS = { count: 12, downMs: 20_000, upMs: 100_000 }
 
@@ -120,6 +122,14 @@ async function happen(event: LifeEvent, world: World, controls: Controls): Promi
       return controls.cancel(what === 'cancel now')
     case 'worker dies':
       return controls.loseWorker()
+    case 'stop is lost':
+      world.machine(on).losesStop = true
+      return
+    case 'upgrade':
+      return controls.upgrade?.()
+    case 'lock is taken':
+      await world.api.call('PATCH', LEASE, { spec: { holderIdentity: 'another-client' } })
+      return
   }
 }
 

@@ -48,6 +48,7 @@ export class Machine {
   isPatched = false
   isCordonedByHand = false
   hasFullDisk = false
+  losesStop = false
   readonly joining: Joining | undefined
   bootedAt = Number.NEGATIVE_INFINITY
   /** From its stop until its kubelet runs again. */
@@ -107,6 +108,10 @@ export class Machine {
   }
 
   async stop(): Promise<void> {
+    if (this.losesStop) {
+      this.losesStop = false
+      return this.#world.moments.emit(`${this.name} misses its stop`)
+    }
     const { kubelets, takenDown, moments, stops, cordoned } = this.#world
     const serving = kubelets.on(this).filter(({ isServing }) => isServing)
     stops.push({ name: this.name, cordoned: cordoned.length })
