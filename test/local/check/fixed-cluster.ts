@@ -69,10 +69,12 @@ export interface Fixed {
   readonly claims?: Readonly<Record<string, FixedClaim>>
   /** The resources that the user lacks of deploy/read-only.yaml. */
   readonly without?: readonly string[]
+  /** The user may do everything instead. The plan of a drain needs more than reads. */
+  readonly isAdmin?: true
 }
 
 /** Starts a Kubernetes without controllers, in which each pod is where the test puts it. Returns a kubeconfig. */
-export async function fixedCluster({ nodes, apps = {}, claims = {}, without = [] }: Fixed): Promise<string> {
+export async function fixedCluster({ nodes, apps = {}, claims = {}, without = [], isAdmin }: Fixed): Promise<string> {
   const text = await readFile(new URL('../../../deploy/read-only.yaml', import.meta.url), 'utf8')
   const [role, , binding] = parseAllDocuments(text).map((one) => one.toJS())
   for (const rule of role.rules) rule.resources &&= rule.resources.filter((one: string) => !without.includes(one))
@@ -90,7 +92,7 @@ export async function fixedCluster({ nodes, apps = {}, claims = {}, without = []
   const dead = Object.keys(nodes).filter((name) => nodes[name]?.ready === 'Unknown')
   for (const [name, app] of Object.entries(apps)) await addApp(api, name, app, dead)
   for (const [name, claim] of Object.entries(claims)) await addClaim(api, name, claim)
-  await writeFile(join(folder, 'kubeconfig'), kubernetes.kubeconfig({ user: READER, name: 'prod' }))
+  await writeFile(join(folder, 'kubeconfig'), kubernetes.kubeconfig({ user: isAdmin ? 'admin' : READER, name: 'prod' }))
   return join(folder, 'kubeconfig')
 }
 
