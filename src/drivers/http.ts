@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { Agent, request } from 'undici'
+import { request } from 'undici'
 import type { Variables } from '../core/program/built-in-drivers.ts'
-import { connector, ProxyError, type Tls } from '../http/connector.ts'
+import { agentFor, ProxyError, type Route, type Tls } from '../http/connector.ts'
 import { proxyFromVariables } from '../http/proxy-variables.ts'
 import { answerWithin, DeadlineError } from '../ports/deadline.ts'
 import { DriverError } from './driver-error.ts'
@@ -39,11 +39,8 @@ export type SendHttp = (request: HttpRequest, signal: AbortSignal) => Promise<Ht
 
 /** Its requests share connections. Idle connections close by themselves, and do not keep the process alive. */
 export function httpSender(settings: HttpSettings): SendHttp {
-  const dispatcher = new Agent({
-    connect: connector(
-      (server) => ({ tls: readCas(settings), proxy: proxyFromVariables(server, settings.env) }),
-      LIMIT_MS,
-    ),
+  const routeTo = (server: URL): Route => ({ tls: readCas(settings), proxy: proxyFromVariables(server, settings.env) })
+  const dispatcher = agentFor(routeTo, LIMIT_MS, {
     connections: MOST_CONNECTIONS,
     maxResponseSize: MOST_MIB * 2 ** 20,
   })

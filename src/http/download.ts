@@ -1,8 +1,8 @@
 import { createWriteStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { Agent, fetch } from 'undici'
-import { connector } from './connector.ts'
+import { fetch } from 'undici'
+import { agentFor, type Route } from './connector.ts'
 import { proxyFromVariables } from './proxy-variables.ts'
 
 export interface DownloadLimits {
@@ -15,8 +15,12 @@ export interface DownloadLimits {
 /** Returns the status of the response. Writes the file only if that is 200. */
 export async function downloadTo(path: string, url: string, limits: DownloadLimits): Promise<number> {
   const { connectMs, silenceMs, signal } = limits
-  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), connectMs)
-  const dispatcher = new Agent({ connect, ...(silenceMs && { headersTimeout: silenceMs, bodyTimeout: silenceMs }) })
+  const routeTo = (server: URL): Route => ({ tls: {}, proxy: proxyFromVariables(server, process.env) })
+  const dispatcher = agentFor(
+    routeTo,
+    connectMs,
+    silenceMs ? { headersTimeout: silenceMs, bodyTimeout: silenceMs } : {},
+  )
   try {
     const { status, body } = await fetch(url, { signal: signal ?? null, dispatcher })
     if (status === 200 && body !== null) await pipeline(Readable.fromWeb(body), createWriteStream(path), { signal })

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto'
-import { Agent, type Dispatcher, fetch } from 'undici'
+import { type Dispatcher, fetch } from 'undici'
 import { z } from 'zod'
-import { connector } from '../../http/connector.ts'
+import { agentFor } from '../../http/connector.ts'
 import { proxyFromVariables } from '../../http/proxy-variables.ts'
 import { answerWithin } from '../../ports/deadline.ts'
 import { PortError } from '../../ports/errors.ts'
@@ -27,7 +27,7 @@ export class CloudStackClient {
     this.#environment = environment
     const { ca } = environment
     const routeTo = (server: URL) => ({ tls: { ca: ca ?? undefined }, proxy: proxyFromVariables(server, process.env) })
-    this.#dispatcher = new Agent({ connect: connector(routeTo, DEADLINE_MS), connections: REQUESTS_AT_ONCE })
+    this.#dispatcher = agentFor(routeTo, DEADLINE_MS, { connections: REQUESTS_AT_ONCE })
   }
 
   /** Sends one command. `what` is the request as shown in error messages, such as `stop w-1`. */

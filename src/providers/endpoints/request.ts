@@ -1,5 +1,5 @@
-import { Agent, request } from 'undici'
-import { connector, ProxyError } from '../../http/connector.ts'
+import { request } from 'undici'
+import { agentFor, ProxyError, type Route } from '../../http/connector.ts'
 import { proxyFromVariables } from '../../http/proxy-variables.ts'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.ts'
 import { PortError } from '../../ports/errors.ts'
@@ -24,8 +24,8 @@ export interface Reply {
 /** Follows no redirect, because the access file allows only this address. */
 export async function send(endpoint: Resolved, post: Post, env: Variables, outer: Deadline): Promise<Reply> {
   const { name, ca } = endpoint
-  const dispatcher = new Agent({
-    connect: connector((server) => ({ tls: ca ? { ca } : {}, proxy: proxyFromVariables(server, env) }), DEADLINE_MS),
+  const routeTo = (server: URL): Route => ({ tls: ca ? { ca } : {}, proxy: proxyFromVariables(server, env) })
+  const dispatcher = agentFor(routeTo, DEADLINE_MS, {
     maxResponseSize: MOST_MIB * 1024 * 1024,
   })
   const options = { method: 'POST', headers: { 'user-agent': 'noderoll', ...endpoint.headers, ...post.headers } }

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises'
-import { Agent, request } from 'undici'
-import { connector, type Tls } from '../../http/connector.ts'
+import { type Agent, request } from 'undici'
+import { agentFor, type Tls } from '../../http/connector.ts'
 import type { Cluster } from '../../ports/cluster.ts'
 import { answerWithin } from '../../ports/deadline.ts'
 import { PortError } from '../../ports/errors.ts'
@@ -24,7 +24,7 @@ export class HttpClient {
 
   constructor(files: TlsFiles, cluster: Pick<Cluster, 'proxyTo'>) {
     const routeTo = async ({ href }: URL) => ({ tls: await readFiles(files), proxy: cluster.proxyTo(href) })
-    this.#dispatcher = new Agent({ connect: connector(routeTo, DEADLINE_MS) })
+    this.#dispatcher = agentFor(routeTo, DEADLINE_MS)
   }
 
   /** Returns every response, whatever its status is. */

@@ -1,9 +1,9 @@
 import type https from 'node:https'
 import type { KubeConfig } from '@kubernetes/client-node'
-import { Agent, type Dispatcher } from 'undici'
+import type { Dispatcher } from 'undici'
 import type { KubernetesAccess } from '../../../core/model/spec.ts'
 import { inShell } from '../../../core/text/shell-word.ts'
-import { connector } from '../../../http/connector.ts'
+import { agentFor, type Route } from '../../../http/connector.ts'
 import { isInNoProxy, proxyFromVariables } from '../../../http/proxy-variables.ts'
 import { answerWithin } from '../../../ports/deadline.ts'
 import { PortError } from '../../../ports/errors.ts'
@@ -137,9 +137,13 @@ export class Credentials {
     const tls = { ca, cert, key, servername }
     const material = JSON.stringify([proxyUrl, isUnverified, ...Object.values(tls).map(String)])
     if (this.#connections?.key === material) return this.#connections.dispatcher
-    const connect = connector((server) => ({ tls, isUnverified, proxy: this.#proxyTo(server, proxyUrl) }), PATIENCE_MS)
+    const routeTo = (server: URL): Route => ({ tls, isUnverified, proxy: this.#proxyTo(server, proxyUrl) })
     // noderoll sets its own time limits. The default time limits of undici would close a watch that has no events.
-    const dispatcher = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0, keepAliveTimeout: KEEP_ALIVE_MS })
+    const dispatcher = agentFor(routeTo, PATIENCE_MS, {
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      keepAliveTimeout: KEEP_ALIVE_MS,
+    })
     // Some requests may still use the previous connections. `close` lets these requests finish.
     void this.#connections?.dispatcher.close()
     this.#connections = { key: material, dispatcher }
