@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { parse } from 'yaml'
+import { textOf } from '../../files/bytes.ts'
 
 /** Returns the options without which a pasted `kubectl` would reach another cluster than this spec. */
 export function kubectlOptions(spec: unknown): string[] {
@@ -17,7 +18,7 @@ export function kubectlOptions(spec: unknown): string[] {
 function currentContextIn(path: string): string | undefined {
   try {
     return statSync(path).isFile()
-      ? parse(readFileSync(path, 'utf8'), { logLevel: 'silent' })?.['current-context']
+      ? parse(textOf(readFileSync(path), path), { logLevel: 'silent' })?.['current-context']
       : undefined
   } catch {
     return undefined

@@ -2,11 +2,17 @@ import { readFile } from 'node:fs/promises'
 import { type ParseOptions, parse, type SchemaOptions, type ToJSOptions, YAMLParseError } from 'yaml'
 import { z } from 'zod'
 import { textOf } from '../../files/bytes.ts'
+import { FileError } from '../../files/file-error.ts'
 import { PortError } from '../../ports/errors.ts'
 
 /** Reads a file whose path comes from the spec. `field` is the field with this path, such as `machines.inventory`. */
 export async function readText(path: string, field: string): Promise<string> {
-  return textOf(await readFile(path).catch(unreadable(path, field)))
+  const bytes = await readFile(path).catch(unreadable(path, field))
+  try {
+    return textOf(bytes, path)
+  } catch (cause) {
+    throw cause instanceof FileError ? new PortError('refused', cause.message, { cause }) : cause
+  }
 }
 
 export function unreadable(path: string, field: string): (error: NodeJS.ErrnoException) => never {

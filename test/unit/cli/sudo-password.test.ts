@@ -26,6 +26,7 @@ describe('the file with the password for sudo', () => {
   it.each([
     ['is empty', '\n'],
     ['has several lines', `#!/bin/sh\necho ${PASSWORD}\n`],
+    ['is not a text in UTF-8', Buffer.from('secret', 'utf16le')],
     ['is not in UTF-8', Buffer.from(PASSWORD, 'latin1')],
   ])('is refused without its text if it %s', async (why, content) => {
     const error = await read(content).catch(String)
