@@ -2,11 +2,11 @@
 import { isMainThread } from 'node:worker_threads'
 
 /**
- * Other programs hardly change CPU time. Node.js 20 knows it only for the whole process.
+ * Other programs hardly change CPU time.
  * @returns {number}
  */
 function cpuSeconds() {
-  const { user, system } = Reflect.get(process, 'threadCpuUsage')?.() ?? process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1e6
 }
 

@@ -75,20 +75,6 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
     await expectReleased(bed)
   })
 
-  it('returns the machine that is off, although it would refuse that spec', async () => {
-    const { cloud } = await bed.startCluster({ workers: 2 })
-    await place(bed, 'db', { on: ['w-2'], startMs: 0, spec: withEmptyDir('/data') })
-    const old = await beginAndKill(bed, LAST_RELEASE, bed.spec(ONE_BY_ONE), (kill) =>
-      cloud.onRequest({ call: 'setOffering', machine: 'w-1' }, kill),
-    )
-
-    await bed.startWorker()
-
-    expect(await endAfterHandOver(bed, old)).toMatchObject(handedOver('w-1'))
-    expect([await outOfService(bed), offerings(bed)]).toEqual([[], ['large', 'small']])
-    expect(await bed.roll(ONE_BY_ONE)).toMatchObject({ type: 'SettingsRefused' })
-  })
-
   it('ends a blocked drain, and uncordons its node', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
@@ -142,5 +128,22 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
       expect.soft(ended.stdout).not.toMatch(/undefined|NaN/)
     }
     expect(await new NoderollClient(bed).rollout('prod').result()).toMatchObject({ outcome: 'done' })
+  })
+})
+
+// 0.13.0 accepted a spec that loses the data of an emptyDir.
+describeUpgrade('the current worker after the release', '45dce5e1', (bed) => {
+  it('returns the machine that is off, although it would refuse that spec', async () => {
+    const { cloud } = await bed.startCluster({ workers: 2 })
+    await place(bed, 'db', { on: ['w-2'], startMs: 0, spec: withEmptyDir('/data') })
+    const old = await beginAndKill(bed, '45dce5e1', bed.spec(ONE_BY_ONE), (kill) =>
+      cloud.onRequest({ call: 'setOffering', machine: 'w-1' }, kill),
+    )
+
+    await bed.startWorker()
+
+    expect(await endAfterHandOver(bed, old)).toMatchObject(handedOver('w-1'))
+    expect([await outOfService(bed), offerings(bed)]).toEqual([[], ['large', 'small']])
+    expect(await bed.roll(ONE_BY_ONE)).toMatchObject({ type: 'SettingsRefused' })
   })
 })
