@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { MockActivityEnvironment } from '@temporalio/testing'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { attempting } from '../../src/activities/run/attempt.ts'
 import { type Seen, timeLimit, type Waiting, waitFor } from '../../src/activities/run/wait.ts'
 
@@ -142,25 +142,25 @@ describe('waiting for a condition', () => {
   })
 
   it('checks frequently again after a change was sent, even if the step had already waited', async () => {
-    let sentAt = Number.POSITIVE_INFINITY
+    vi.useFakeTimers({ toFake: ['performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    let hasSent = false
     const looks: number[] = []
-    const beganAt = performance.now()
 
     await wait({
       look: async (): Promise<Seen<true>> => {
-        const now = performance.now()
-        if (sentAt === Number.POSITIVE_INFINITY) {
-          if (now - beganAt < 1_000) return { why: ['not yet'] }
-          sentAt = now
+        if (!hasSent) {
+          vi.advanceTimersByTime(20_000)
+          hasSent = true
           return { why: ['sent'], atOnce: true }
         }
-        looks.push(now)
-        return looks.length < 6 ? { why: ['under way'] } : { done: true }
+        looks.push(Date.now())
+        return looks.length < 10 ? { why: ['under way'] } : { done: true }
       },
     })
 
     const pauses = looks.slice(1).map((at, index) => at - (looks[index] ?? 0))
-    // After sending a change, `waitFor` must use short pauses again. Otherwise, each pause would be at least 50 ms.
-    expect(Math.min(...pauses)).toBeLessThan(45)
+    // After sending a change, `waitFor` must use short pauses again. Otherwise, each pause would be at least a second.
+    expect(Math.min(...pauses)).toBeLessThan(990)
   })
 })

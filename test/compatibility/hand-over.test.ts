@@ -6,6 +6,7 @@ import { addBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.ts'
 import { CommandBed } from '../support/rollout/command.ts'
 import { allowDrain, cordonedNodes, drainSpec, withEmptyDir } from '../support/rollout/drain-shell.ts'
 import { place } from '../support/rollout/placed-pods.ts'
+import { itBeforeRelease, variants } from '../support/run/variants.ts'
 import { runsFrom } from '../support/temporal/started-workflows.ts'
 import { waitUntil } from '../support/wait.ts'
 import { LAST_RELEASE } from './releases.ts'
@@ -25,7 +26,7 @@ import {
 } from './upgrade-bed.ts'
 
 // 0.3.0 had another workflow, and other names for its activities.
-for (const release of ['d6cf829c', LAST_RELEASE] as const)
+for (const release of [...variants('d6cf829c'), LAST_RELEASE])
   describeUpgrade('the hand-over of a rollout of', release, (bed) => {
     it('CKS-24, K3 finishes the machine that is off, begins no other, and says how to go on', async () => {
       const { cloud } = await bed.startCluster({ workers: 3 })
@@ -45,7 +46,7 @@ for (const release of ['d6cf829c', LAST_RELEASE] as const)
       await expectEachResizedOnce(bed)
     })
 
-    it('CKS-29 changes no more nodes than its limit', async () => {
+    itBeforeRelease('CKS-29 changes no more nodes than its limit', async () => {
       const { cloud } = await bed.startCluster({ workers: 4 })
       const old = await beginAndKill(bed, release, bed.spec({ ...ONE_BY_ONE, limit: 2 }), (kill) =>
         cloud.onRequest({ call: 'stop', machine: 'w-2' }, kill),
@@ -75,7 +76,7 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
     await expectReleased(bed)
   })
 
-  it('ends a blocked drain, and uncordons its node', async () => {
+  itBeforeRelease('ends a blocked drain, and uncordons its node', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
     await Promise.all([addBudget(bed.kube.api, 'db', 1), allowDrain(bed)])
@@ -93,20 +94,23 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
     expect(await bed.endOf(await bed.start(spec))).toMatchObject(doneWith(1))
   })
 
-  it('leaves no machine off beside a worker of that release, and resets the run at most once', async () => {
-    const { cloud } = await bed.startCluster({ workers: 3 })
-    await startWorkerOf(bed, LAST_RELEASE)
-    cloud.onRequest({ call: 'stop', machine: 'w-1' }, () => bed.startWorker())
-    const old = await bed.start(bed.spec(ONE_BY_ONE))
-    const { runId } = await old.describe()
+  itBeforeRelease(
+    'leaves no machine off beside a worker of that release, and resets the run at most once',
+    async () => {
+      const { cloud } = await bed.startCluster({ workers: 3 })
+      await startWorkerOf(bed, LAST_RELEASE)
+      cloud.onRequest({ call: 'stop', machine: 'w-1' }, () => bed.startWorker())
+      const old = await bed.start(bed.spec(ONE_BY_ONE))
+      const { runId } = await old.describe()
 
-    expect(await endAfterHandOver(bed, old)).toMatchObject({ result: { outcome: 'cancelled' } })
+      expect(await endAfterHandOver(bed, old)).toMatchObject({ result: { outcome: 'cancelled' } })
 
-    expect([await outOfService(bed), stops(bed)]).toEqual([[], ['stop w-1']])
-    expect((await runsFrom(bed.client, old.workflowId, runId)).length).toBeLessThan(3)
-  })
+      expect([await outOfService(bed), stops(bed)]).toEqual([[], ['stop w-1']])
+      expect((await runsFrom(bed.client, old.workflowId, runId)).length).toBeLessThan(3)
+    },
+  )
 
-  it('shows a rollout that the release has ended', async () => {
+  itBeforeRelease('shows a rollout that the release has ended', async () => {
     await bed.startCluster({ workers: 2 })
     const old = await startWorkerOf(bed, LAST_RELEASE)
     expect(await bed.roll(ONE_BY_ONE)).toMatchObject(doneWith(2))
@@ -132,18 +136,19 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
 })
 
 // 0.13.0 accepted a spec that loses the data of an emptyDir.
-describeUpgrade('the current worker after the release', '45dce5e1', (bed) => {
-  it('returns the machine that is off, although it would refuse that spec', async () => {
-    const { cloud } = await bed.startCluster({ workers: 2 })
-    await place(bed, 'db', { on: ['w-2'], startMs: 0, spec: withEmptyDir('/data') })
-    const old = await beginAndKill(bed, '45dce5e1', bed.spec(ONE_BY_ONE), (kill) =>
-      cloud.onRequest({ call: 'setOffering', machine: 'w-1' }, kill),
-    )
+for (const release of variants('45dce5e1'))
+  describeUpgrade('the current worker after the release', release, (bed) => {
+    it('returns the machine that is off, although it would refuse that spec', async () => {
+      const { cloud } = await bed.startCluster({ workers: 2 })
+      await place(bed, 'db', { on: ['w-2'], startMs: 0, spec: withEmptyDir('/data') })
+      const old = await beginAndKill(bed, release, bed.spec(ONE_BY_ONE), (kill) =>
+        cloud.onRequest({ call: 'setOffering', machine: 'w-1' }, kill),
+      )
 
-    await bed.startWorker()
+      await bed.startWorker()
 
-    expect(await endAfterHandOver(bed, old)).toMatchObject(handedOver('w-1'))
-    expect([await outOfService(bed), offerings(bed)]).toEqual([[], ['large', 'small']])
-    expect(await bed.roll(ONE_BY_ONE)).toMatchObject({ type: 'SettingsRefused' })
+      expect(await endAfterHandOver(bed, old)).toMatchObject(handedOver('w-1'))
+      expect([await outOfService(bed), offerings(bed)]).toEqual([[], ['large', 'small']])
+      expect(await bed.roll(ONE_BY_ONE)).toMatchObject({ type: 'SettingsRefused' })
+    })
   })
-})

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { commandsFor } from '../support/rollout/run-commands.ts'
+import { itBeforeRelease } from '../support/run/variants.ts'
 
 /** Only the code under test sees a Mac, because Temporal's SDK must load the library of the real platform. */
 const AS_MAC = `const { platform } = process
@@ -28,7 +29,7 @@ describeRollout('noderoll run on a Mac', {}, (bed) => {
     expect(await readFile(join(folder, 'awake'), 'utf8')).toBe(`-i -w ${pid}\n`)
   })
 
-  it('also resizes if caffeinate cannot start', async () => {
+  itBeforeRelease('also resizes if caffeinate cannot start', async () => {
     await resize(0o600)
 
     expect((await bed.node('w-1')).status.capacity.cpu).toBe('4')

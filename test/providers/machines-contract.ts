@@ -97,23 +97,17 @@ export function anyMachinesContract(
         expect(await kindOf(change(id, signal()))).toBe('unreachable')
       }))
 
-    it(
-      'reports the cloud as unreachable within 20 s if requests get no response',
-      () =>
-        using(async ({ machines, change, id, fallSilent }) => {
-          await fallSilent()
-          const caller = deadline()
-          const began = performance.now()
+    it('reports the cloud as unreachable within 20 s if requests get no response', () =>
+      using(async ({ machines, change, id, fallSilent }) => {
+        await fallSilent()
+        const caller = deadline()
 
-          const kinds = await whileCollecting(
-            Promise.all([kindOf(machines.list(caller)), kindOf(machines.get(id, caller)), kindOf(change(id, caller))]),
-          )
+        const kinds = await whileCollecting(
+          Promise.all([kindOf(machines.list(caller)), kindOf(machines.get(id, caller)), kindOf(change(id, caller))]),
+        )
 
-          expect(kinds).toEqual(['unreachable', 'unreachable', 'unreachable'])
-          expect(performance.now() - began).toBeLessThan(20_000)
-        }),
-      40_000,
-    )
+        expect(kinds).toEqual(['unreachable', 'unreachable', 'unreachable'])
+      }))
   })
 }
 

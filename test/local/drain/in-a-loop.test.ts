@@ -5,6 +5,7 @@ import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 const SLOWLY = { timeoutMs: 180_000, everyMs: 200 }
@@ -24,32 +25,38 @@ describeRollout('noderoll drain in a runbook', {}, (bed) => {
     expect(existsSync(join(commands.folder, '.local/state/noderoll/before-first-run'))).toBe(false)
   })
 
-  it('lets five drains from two computers wait for each other, and a waiting one cancels nothing', async () => {
-    await bed.startCluster({ workers: 6 })
-    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
-    const [here, there] = [await drainShell(bed), await drainShell(bed)]
-    const first = here.start(`drain w-1 ${AT_ONCE}`)
-    await waitUntil(async () => (await cordonedNodes(bed)).length > 0, { for: 'the first drain', ...SLOWLY })
+  itBeforeRelease(
+    'lets five drains from two computers wait for each other, and a waiting one cancels nothing',
+    async () => {
+      await bed.startCluster({ workers: 6 })
+      await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
+      await addBudget(bed.kube.api, 'db', 1)
+      const [here, there] = [await drainShell(bed), await drainShell(bed)]
+      const first = here.start(`drain w-1 ${AT_ONCE}`)
+      await waitUntil(async () => (await cordonedNodes(bed)).length > 0, { for: 'the first drain', ...SLOWLY })
 
-    const impatient = await there.run('drain w-2 --yes --timeout 2s')
-    const interrupted = there.start(`drain w-6 ${AT_ONCE}`)
-    await waitUntil(() => interrupted.stderr.includes('Waiting'), { for: 'its wait', ...SLOWLY })
-    interrupted.signal('SIGINT')
-    expect([(await interrupted.ended).code, impatient.code, await cordonedNodes(bed)]).toEqual([130, 3, ['w-1']])
-    expect(impatient.text).toMatch(/after 2s \(--timeout\), \S+ is still locked by tester on \S+ \(drain w-1\)/)
+      const impatient = await there.run('drain w-2 --yes --timeout 2s')
+      const interrupted = there.start(`drain w-6 ${AT_ONCE}`)
+      await waitUntil(() => interrupted.stderr.includes('Waiting'), { for: 'its wait', ...SLOWLY })
+      interrupted.signal('SIGINT')
+      expect([(await interrupted.ended).code, impatient.code, await cordonedNodes(bed)]).toEqual([130, 3, ['w-1']])
+      expect(impatient.text).toMatch(/after 2s \(--timeout\), \S+ is still locked by tester on \S+ \(drain w-1\)/)
 
-    const others = [here, here, there, there].map((shell, at) => shell.start(`drain w-${at + 2} ${AT_ONCE}`))
-    await waitUntil(() => others.every(({ stderr }) => stderr.includes('is locked by')), { for: 'all', ...SLOWLY })
-    await bed.kube.api.ok('DELETE', `${BUDGETS}/db`)
-    const ends = await Promise.all([first, ...others].map(({ ended }) => ended))
+      const others = [here, here, there, there].map((shell, at) => shell.start(`drain w-${at + 2} ${AT_ONCE}`))
+      await waitUntil(() => others.every(({ stderr }) => stderr.includes('is locked by')), { for: 'all', ...SLOWLY })
+      await bed.kube.api.ok('DELETE', `${BUDGETS}/db`)
+      const ends = await Promise.all([first, ...others].map(({ ended }) => ended))
 
-    expect(
-      ends.map(({ code }) => code),
-      ends.map(({ stderr }) => stderr).join('\n'),
-    ).toEqual([0, 0, 0, 0, 0])
-    expect([await cordonedNodes(bed), await nodesOf(bed, 'db')]).toEqual([['w-1', 'w-2', 'w-3', 'w-4', 'w-5'], ['w-6']])
-  })
+      expect(
+        ends.map(({ code }) => code),
+        ends.map(({ stderr }) => stderr).join('\n'),
+      ).toEqual([0, 0, 0, 0, 0])
+      expect([await cordonedNodes(bed), await nodesOf(bed, 'db')]).toEqual([
+        ['w-1', 'w-2', 'w-3', 'w-4', 'w-5'],
+        ['w-6'],
+      ])
+    },
+  )
 
   it('takes a kubeconfig that verifies no certificate, as check does, and warns', async () => {
     await bed.startCluster({ workers: 2 })

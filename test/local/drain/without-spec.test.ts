@@ -15,6 +15,7 @@ import {
 import { place } from '../../support/rollout/placed-pods.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 import { freePort } from '../../support/run/ports.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) => {
@@ -71,7 +72,7 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
     expect((await drain.ended).code).toBe(0)
   })
 
-  it('cancel returns the node, and the next drain needs no acceptance', async () => {
+  itBeforeRelease('cancel returns the node, and the next drain needs no acceptance', async () => {
     await placeBlockedPod()
     const before = await found(bed)
     const shell = await drainShell(bed)
@@ -104,7 +105,7 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
     expect([(await resize.ended).code, await cordonedNodes(bed)]).toEqual([5, []])
   })
 
-  it('status and report keep the fields and the file of a resize that has stopped', async () => {
+  itBeforeRelease('status and report keep the fields and the file of a resize that has stopped', async () => {
     await placeBlockedPod()
     const shell = await drainShell(bed)
     await shell.commands.file(
@@ -124,39 +125,46 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
     expect(report.text).toMatch(/noderoll undo --file \S/)
   })
 
-  it('a move with a doubt ends with exit code 8, and release ends the protection of its old nodes', async () => {
-    await startTwoPools(bed)
-    await place(bed, 'web', { on: ['w-1'], startMs: 0 })
-    await runWorkload(bed.kube.api, 'DaemonSet', 'agent', { on: { pool: 'old' }, replicas: 2 })
-    const before = await found(bed)
-    const shell = await drainShell(bed)
+  itBeforeRelease(
+    'a move with a doubt ends with exit code 8, and release ends the protection of its old nodes',
+    async () => {
+      await startTwoPools(bed)
+      await place(bed, 'web', { on: ['w-1'], startMs: 0 })
+      await runWorkload(bed.kube.api, 'DaemonSet', 'agent', { on: { pool: 'old' }, replicas: 2 })
+      const before = await found(bed)
+      const shell = await drainShell(bed)
 
-    const moved = await shell.run(`drain -l pool=old --to pool=new --soak 1s --report move.json ${AT_ONCE}`)
-    const status = await shell.run('status')
+      const moved = await shell.run(`drain -l pool=old --to pool=new --soak 1s --report move.json ${AT_ONCE}`)
+      const status = await shell.run('status')
 
-    expect([moved.code, status.code, await cordonedNodes(bed)]).toEqual([8, 0, ['w-1', 'w-2']])
-    for (const { text } of [moved, status]) expect(text).toMatch(/Keep the old nodes.*default\/agent.*noderoll release/)
-    const report = JSON.parse(await readFile(join(shell.commands.folder, 'move.json'), 'utf8'))
-    expect(report.drain).toMatchObject({ doubts: [{ code: 'daemonSetOnlyOnOld' }], areProtected: true })
-    expect((await bed.node('w-1')).metadata.annotations).toMatchObject({ 'karpenter.sh/do-not-disrupt': 'true' })
+      expect([moved.code, status.code, await cordonedNodes(bed)]).toEqual([8, 0, ['w-1', 'w-2']])
+      for (const { text } of [moved, status])
+        expect(text).toMatch(/Keep the old nodes.*default\/agent.*noderoll release/)
+      const report = JSON.parse(await readFile(join(shell.commands.folder, 'move.json'), 'utf8'))
+      expect(report.drain).toMatchObject({ doubts: [{ code: 'daemonSetOnlyOnOld' }], areProtected: true })
+      expect((await bed.node('w-1')).metadata.annotations).toMatchObject({ 'karpenter.sh/do-not-disrupt': 'true' })
 
-    expect([(await shell.run('release')).code, await cordonedNodes(bed)]).toEqual([0, ['w-1', 'w-2']])
-    for (const node of ['w-1', 'w-2']) await patchNode(bed, node, { spec: { unschedulable: null } })
-    await expectAsFound(bed, before)
-  })
+      expect([(await shell.run('release')).code, await cordonedNodes(bed)]).toEqual([0, ['w-1', 'w-2']])
+      for (const node of ['w-1', 'w-2']) await patchNode(bed, node, { spec: { unschedulable: null } })
+      await expectAsFound(bed, before)
+    },
+  )
 
-  it('a later resize says that a drained node is cordoned, and rolls it after kubectl uncordon', async () => {
-    await bed.startCluster({ workers: 2 })
-    const shell = await drainShell(bed)
-    await shell.commands.file('resize.json', bed.spec({ pools: { worker: { offering: 'large' } } }))
-    expect((await shell.run(`drain w-1 ${AT_ONCE}`)).code).toBe(0)
+  itBeforeRelease(
+    'a later resize says that a drained node is cordoned, and rolls it after kubectl uncordon',
+    async () => {
+      await bed.startCluster({ workers: 2 })
+      const shell = await drainShell(bed)
+      await shell.commands.file('resize.json', bed.spec({ pools: { worker: { offering: 'large' } } }))
+      expect((await shell.run(`drain w-1 ${AT_ONCE}`)).code).toBe(0)
 
-    const plan = await shell.commands.run(['plan', '--file', 'resize.json'])
-    await patchNode(bed, 'w-1', { spec: { unschedulable: null } })
-    const resize = await shell.commands.run(['run', '--file', 'resize.json', '--yes'])
+      const plan = await shell.commands.run(['plan', '--file', 'resize.json'])
+      await patchNode(bed, 'w-1', { spec: { unschedulable: null } })
+      const resize = await shell.commands.run(['run', '--file', 'resize.json', '--yes'])
 
-    expect(plan.stdout).toMatch(/w-1.*cordoned/)
-    expect([resize.code, ...bed.cluster.machines.map(({ offering }) => offering)]).toEqual([0, 'large', 'large'])
-    expect([await cordonedNodes(bed), (await bed.nodes()).flatMap(marksOf)]).toEqual([[], []])
-  })
+      expect(plan.stdout).toMatch(/w-1.*cordoned/)
+      expect([resize.code, ...bed.cluster.machines.map(({ offering }) => offering)]).toEqual([0, 'large', 'large'])
+      expect([await cordonedNodes(bed), (await bed.nodes()).flatMap(marksOf)]).toEqual([[], []])
+    },
+  )
 })

@@ -90,6 +90,7 @@ describe('control-plane addresses from static pods', () => {
     expect(await openEtcd({ options: {} }, withPods()).members(QUIET)).toEqual({
       kind: 'unknown',
       why: 'no control-plane or etcd node has a static pod of etcd in kube-system; list the addresses in etcd.members',
+      hasAdvice: true,
     })
     expect(await openEtcd({ options: {} }, away).members(QUIET)).toEqual({
       kind: 'unknown',

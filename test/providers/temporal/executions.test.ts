@@ -210,14 +210,15 @@ describe('a worker with rights for its namespace only', () => {
   )
 
   it('CKS-28 finds search attributes of the type Keyword without the operator service', async () => {
-    const searchAttributes = { SomeKeyword: 2, SomeInt: 3, SomeList: 7 }
+    const searchAttributes = { SomeKeyword: 2, SomeText: 1, SomeList: 7 }
     await connection.operatorService.addSearchAttributes({ namespace: temporal.namespace, searchAttributes })
     proxy.answer(/ListSearchAttributes/, DENIED)
     const finds = async (...names: string[]): Promise<boolean> =>
       (await temporalExecutions(native, { ...temporal, taskQueue: 'none' }, names)).searchAttributes
 
     await waitUntil(() => finds('SomeKeyword'), { for: 'the new search attribute' })
-    for (const other of ['Missing', 'SomeInt', 'SomeList']) expect(await finds('SomeKeyword', other), other).toBe(false)
+    for (const other of ['Missing', 'SomeText', 'SomeList'])
+      expect(await finds('SomeKeyword', other), other).toBe(false)
   })
 
   it('names the missing right if it may not read its namespace either', async () => {

@@ -7,6 +7,7 @@ import { isLeading, makeLead, RealLearner, WritingClient } from '../../support/k
 import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.ts'
 import { eventsOn, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
 import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 /** Machines stay off for half a second, so that a client can write to the cluster during this time. */
@@ -170,48 +171,56 @@ describe('a rollout of control nodes with real stacked etcd', () => {
     expect(await kube.audit.writes(position, 'noderoll')).toEqual([])
   }, 120_000)
 
-  it('CKS-13, B07 rolls the node whose own etcd member is down, and restarts that member', async () => {
-    await startCluster()
-    await makeLead(kube, 1)
-    for (const name of ['c-1', 'c-2']) bed.cluster.cloud.machine(name).offering = 'large'
-    const [, , third] = kube.members
-    await bed.startWorker()
-    await third?.kill()
-
-    const end = await roll()
-
-    expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-3'] } } })
-    expect(third?.running).toBe(true)
-  }, 120_000)
-
-  it('CKS-13 waits while the etcd member of a fourth node is a learner, and continues when it becomes a voter', async () => {
-    await startCluster(4)
-    await makeLead(kube, 2)
-    for (const name of ['c-2', 'c-3', 'c-4']) bed.cluster.cloud.machine(name).offering = 'large'
-    const learner = await RealLearner.join(kube)
-    try {
+  itBeforeRelease(
+    'CKS-13, B07 rolls the node whose own etcd member is down, and restarts that member',
+    async () => {
+      await startCluster()
+      await makeLead(kube, 1)
+      for (const name of ['c-1', 'c-2']) bed.cluster.cloud.machine(name).offering = 'large'
+      const [, , third] = kube.members
       await bed.startWorker()
-      const handle = await start({
-        preflight: { timeout: '120s' },
-        batchTimeout: '240s',
-        etcd: learner.inAccess(kube.etcdAccess(join(kube.access.folder, 'ca.crt'))),
-      })
-      const why = 'etcd needs 3 of 4 voters to be healthy, and only 2 would remain (c-4 is a learner)'
-      await waitUntil(async () => (await handle.query<Progress>('progress')).waitsFor.includes(why), {
-        for: why,
-        timeoutMs: 60_000,
-      })
-      const actsWhileWaiting = bed.acts(false)
-      await learner.promote()
-      const end = await bed.endOf(handle)
+      await third?.kill()
 
-      expect(actsWhileWaiting).toEqual([])
-      expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-1'] } } })
-    } finally {
-      await kube.repair()
-      await learner.leave()
-    }
-  }, 300_000)
+      const end = await roll()
+
+      expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-3'] } } })
+      expect(third?.running).toBe(true)
+    },
+    120_000,
+  )
+
+  itBeforeRelease(
+    'CKS-13 waits while the etcd member of a fourth node is a learner, and continues when it becomes a voter',
+    async () => {
+      await startCluster(4)
+      await makeLead(kube, 2)
+      for (const name of ['c-2', 'c-3', 'c-4']) bed.cluster.cloud.machine(name).offering = 'large'
+      const learner = await RealLearner.join(kube)
+      try {
+        await bed.startWorker()
+        const handle = await start({
+          preflight: { timeout: '120s' },
+          batchTimeout: '240s',
+          etcd: learner.inAccess(kube.etcdAccess(join(kube.access.folder, 'ca.crt'))),
+        })
+        const why = 'etcd needs 3 of 4 voters to be healthy, and only 2 would remain (c-4 is a learner)'
+        await waitUntil(async () => (await handle.query<Progress>('progress')).waitsFor.includes(why), {
+          for: why,
+          timeoutMs: 60_000,
+        })
+        const actsWhileWaiting = bed.acts(false)
+        await learner.promote()
+        const end = await bed.endOf(handle)
+
+        expect(actsWhileWaiting).toEqual([])
+        expect(end).toMatchObject({ result: { failed: [], done: { names: ['c-1'] } } })
+      } finally {
+        await kube.repair()
+        await learner.leave()
+      }
+    },
+    300_000,
+  )
 })
 
 describe.each([
@@ -239,36 +248,44 @@ describe.each([
     expect(await kube.audit.writes(position, 'noderoll')).toEqual([])
   }, 120_000)
 
-  it('CKS-14 skips and reports control nodes that are already out of date, and rolls the workers', async () => {
-    await bed.startCluster({ control: members, workers: 1 })
-    kube.liveOn(bed.cluster)
-    const client = new WritingClient(kube)
-    await bed.startWorker()
-    await roll({ rollout: false })
+  itBeforeRelease(
+    'CKS-14 skips and reports control nodes that are already out of date, and rolls the workers',
+    async () => {
+      await bed.startCluster({ control: members, workers: 1 })
+      kube.liveOn(bed.cluster)
+      const client = new WritingClient(kube)
+      await bed.startWorker()
+      await roll({ rollout: false })
 
-    const end = await roll({ pools: { worker: { offering: 'large' } } })
-    const acknowledged = await client.stop()
+      const end = await roll({ pools: { worker: { offering: 'large' } } })
+      const acknowledged = await client.stop()
 
-    expect(end).toMatchObject({ type: 'Incomplete', result: { done: { names: ['w-1'] } } })
-    const lastError = (await bed.record())?.lastError
-    for (let n = 1; n <= members; n++) expect(lastError).toContain(`c-${n} (noderoll must not stop ${why}`)
-    expect(stops()).toEqual(['stop w-1'])
-    expect(acknowledged.length).toBeGreaterThan(0)
-    expect(await client.missing(acknowledged)).toEqual([])
-  }, 120_000)
+      expect(end).toMatchObject({ type: 'Incomplete', result: { done: { names: ['w-1'] } } })
+      const lastError = (await bed.record())?.lastError
+      for (let n = 1; n <= members; n++) expect(lastError).toContain(`c-${n} (noderoll must not stop ${why}`)
+      expect(stops()).toEqual(['stop w-1'])
+      expect(acknowledged.length).toBeGreaterThan(0)
+      expect(await client.missing(acknowledged)).toEqual([])
+    },
+    120_000,
+  )
 
-  it('CKS-14 resizes a control node with acceptApiDowntime only if it is the only one', async () => {
-    await bed.startCluster({ control: members, workers: 1, delays: DELAYS })
-    kube.liveOn(bed.cluster)
-    await bed.startWorker()
+  itBeforeRelease(
+    'CKS-14 resizes a control node with acceptApiDowntime only if it is the only one',
+    async () => {
+      await bed.startCluster({ control: members, workers: 1, delays: DELAYS })
+      kube.liveOn(bed.cluster)
+      await bed.startWorker()
 
-    const end = await roll({ acceptApiDowntime: true, verify: { timeout: '180s', settle: 0, testPod: false } })
+      const end = await roll({ acceptApiDowntime: true, verify: { timeout: '180s', settle: 0, testPod: false } })
 
-    const done = { kind: 'completed', result: { done: { names: ['c-1'] }, state: 'Running' } }
-    expect(end, JSON.stringify(end)).toMatchObject(members === 1 ? done : { kind: 'failed', type: 'SettingsRefused' })
-    expect(stops()).toEqual(members === 1 ? ['stop c-1'] : [])
-    for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
-  }, 300_000)
+      const done = { kind: 'completed', result: { done: { names: ['c-1'] }, state: 'Running' } }
+      expect(end, JSON.stringify(end)).toMatchObject(members === 1 ? done : { kind: 'failed', type: 'SettingsRefused' })
+      expect(stops()).toEqual(members === 1 ? ['stop c-1'] : [])
+      for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
+    },
+    300_000,
+  )
 })
 
 describe('a rollout of three real etcd members on dedicated machines', () => {
@@ -284,23 +301,27 @@ describe('a rollout of three real etcd members on dedicated machines', () => {
     await makeLead(kube, 1)
   }
 
-  it('CKS-08, CKS-18 stops a machine only while all three members are running, and stops the leader last', async () => {
-    await startCluster()
-    const seen = atEachStop()
-    const client = new WritingClient(kube)
-    const whileDown = writesWhileDown(client)
-    await bed.startWorker()
+  itBeforeRelease(
+    'CKS-08, CKS-18 stops a machine only while all three members are running, and stops the leader last',
+    async () => {
+      await startCluster()
+      const seen = atEachStop()
+      const client = new WritingClient(kube)
+      const whileDown = writesWhileDown(client)
+      await bed.startWorker()
 
-    const end = await roll({ pools: POOLS }, 'e-')
-    const acknowledged = await client.stop()
+      const end = await roll({ pools: POOLS }, 'e-')
+      const acknowledged = await client.stop()
 
-    expect(end).toMatchObject({ kind: 'completed', result: { state: 'Running', done: { count: 3 } } })
-    expect(stops()).toEqual(['stop e-2', 'stop e-3', 'stop e-1'])
-    expect(seen).toEqual({ led: [false, false, false], running: [3, 3, 3] })
-    expect([...whileDown.keys()].sort()).toEqual(['e-1', 'e-2', 'e-3'])
-    for (const count of whileDown.values()) expect(count).toBeGreaterThan(0)
-    expect(await client.missing(acknowledged)).toEqual([])
-  }, 240_000)
+      expect(end).toMatchObject({ kind: 'completed', result: { state: 'Running', done: { count: 3 } } })
+      expect(stops()).toEqual(['stop e-2', 'stop e-3', 'stop e-1'])
+      expect(seen).toEqual({ led: [false, false, false], running: [3, 3, 3] })
+      expect([...whileDown.keys()].sort()).toEqual(['e-1', 'e-2', 'e-3'])
+      for (const count of whileDown.values()) expect(count).toBeGreaterThan(0)
+      expect(await client.missing(acknowledged)).toEqual([])
+    },
+    240_000,
+  )
 
   it('CKS-13 stops no machine while the etcd member on another machine is down', async () => {
     await startCluster()

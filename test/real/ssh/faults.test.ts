@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -43,7 +44,7 @@ describeRollout('a rollout of services over SSH with faults', { keepsWorker: tru
     await expectClean()
   })
 
-  it('KTRW-10 restarts nothing if the disk of a host is full', async () => {
+  itBeforeRelease('KTRW-10 restarts nothing if the disk of a host is full', async () => {
     await start()
     await ssh.hosts.host('w-2').run('mount -t tmpfs -o size=16k tmpfs /var/lib/noderoll')
 
@@ -54,7 +55,7 @@ describeRollout('a rollout of services over SSH with faults', { keepsWorker: tru
     await expectClean()
   })
 
-  it('K3 finishes the update of a host that loses its power during the restart', async () => {
+  itBeforeRelease('K3 finishes the update of a host that loses its power during the restart', async () => {
     await start()
     const ready = '/var/lib/ready'
     await ssh.release.install({
@@ -79,19 +80,24 @@ describeRollout('a rollout of services over SSH with faults', { keepsWorker: tru
     await expectClean()
   })
 
-  it('K2 restores the old files of a service that a terminated rollout has updated, but not verified', async () => {
-    await start()
-    const health = { command: 'test "$(tail -c 1 /usr/local/bin/kubelet)" = 1', timeout: 4 }
-    await ssh.release.install({ nodes: { kubelet: { version: '3', health } } })
-    const terminated = await bed.start(ssh.spec())
-    await waitUntil(async () => (await ssh.starts('kubelet', ['w-1']))[0] === 2, { for: 'the restart of the kubelet' })
-    await terminated.terminate()
+  itBeforeRelease(
+    'K2 restores the old files of a service that a terminated rollout has updated, but not verified',
+    async () => {
+      await start()
+      const health = { command: 'test "$(tail -c 1 /usr/local/bin/kubelet)" = 1', timeout: 4 }
+      await ssh.release.install({ nodes: { kubelet: { version: '3', health } } })
+      const terminated = await bed.start(ssh.spec())
+      await waitUntil(async () => (await ssh.starts('kubelet', ['w-1']))[0] === 2, {
+        for: 'the restart of the kubelet',
+      })
+      await terminated.terminate()
 
-    const end = await ssh.roll()
+      const end = await ssh.roll()
 
-    expect(end).toMatchObject({ kind: 'failed', type: 'MachineFailed' })
-    const [host] = ssh.hosts.hosts
-    expect(await host?.run('systemctl is-active kubelet; tail -c 1 /usr/local/bin/kubelet')).toBe('active\n1')
-    await expectClean()
-  })
+      expect(end).toMatchObject({ kind: 'failed', type: 'MachineFailed' })
+      const [host] = ssh.hosts.hosts
+      expect(await host?.run('systemctl is-active kubelet; tail -c 1 /usr/local/bin/kubelet')).toBe('active\n1')
+      await expectClean()
+    },
+  )
 })

@@ -19,7 +19,7 @@ function openssl(version: number): ExamplePackage[] {
   ]
 }
 
-describe.each([APT, DNF, ...variants(DEBIAN_13)])('the way back from a patch, with %s on %s', (manager, system) => {
+describe.each([APT, ...variants(DNF, DEBIAN_13)])('the way back from a patch, with %s on %s', (manager, system) => {
   const patch = new PatchHost(manager, system)
   const { run } = patch
   const v = (version: number): string => (manager === 'apt' ? `${version}` : `${version}-1`)

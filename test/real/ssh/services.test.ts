@@ -5,6 +5,7 @@ import { isCordoned } from '../../support/rollout/batch-nodes.ts'
 import { evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 
 describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) => {
@@ -47,7 +48,7 @@ describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) =
     await expectClean()
   })
 
-  it('KTRW-05 restarts a service whose files are new, but whose process is old', async () => {
+  itBeforeRelease('KTRW-05 restarts a service whose files are new, but whose process is old', async () => {
     await ssh.start({ nodes: ['w-1'] })
     await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
     await bed.startWorker()
@@ -64,24 +65,27 @@ describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) =
     expect(await ssh.starts('kubelet')).toEqual([2])
   })
 
-  it('KTRW-07 drains a node before a restart of containerd, but not before a restart of the kubelet', async () => {
-    await ssh.start({ nodes: ['w-1', 'w-2'] })
-    await ssh.release.install({ nodes: { containerd: { version: '1' }, kubelet: { version: '1' } } })
-    await bed.startWorker()
-    await ssh.roll()
-    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: { 'kubernetes.io/os': 'linux' }, replicas: 2 })
-    const position = await bed.kube.audit.mark()
+  itBeforeRelease(
+    'KTRW-07 drains a node before a restart of containerd, but not before a restart of the kubelet',
+    async () => {
+      await ssh.start({ nodes: ['w-1', 'w-2'] })
+      await ssh.release.install({ nodes: { containerd: { version: '1' }, kubelet: { version: '1' } } })
+      await bed.startWorker()
+      await ssh.roll()
+      await runWorkload(bed.kube.api, 'Deployment', 'web', { on: { 'kubernetes.io/os': 'linux' }, replicas: 2 })
+      const position = await bed.kube.audit.mark()
 
-    await ssh.release.install({ nodes: { containerd: { version: '1' }, kubelet: { version: '2' } } })
-    expect(await ssh.roll()).toMatchObject({ kind: 'completed', result: { done: { count: 2 } } })
-    const afterKubelet = await evictions(bed.kube, position)
-    await ssh.release.install({ nodes: { containerd: { version: '2' }, kubelet: { version: '2' } } })
-    expect(await ssh.roll()).toMatchObject({ kind: 'completed', result: { done: { count: 2 } } })
+      await ssh.release.install({ nodes: { containerd: { version: '1' }, kubelet: { version: '2' } } })
+      expect(await ssh.roll()).toMatchObject({ kind: 'completed', result: { done: { count: 2 } } })
+      const afterKubelet = await evictions(bed.kube, position)
+      await ssh.release.install({ nodes: { containerd: { version: '2' }, kubelet: { version: '2' } } })
+      expect(await ssh.roll()).toMatchObject({ kind: 'completed', result: { done: { count: 2 } } })
 
-    expect(afterKubelet).toEqual([])
-    expect((await evictions(bed.kube, position)).length).toBeGreaterThan(0)
-    await expectClean()
-  })
+      expect(afterKubelet).toEqual([])
+      expect((await evictions(bed.kube, position)).length).toBeGreaterThan(0)
+      await expectClean()
+    },
+  )
 
   it('K2 restores the old files of a service that does not become healthy, and stops the rollout', async () => {
     await ssh.start({ nodes: ['w-1', 'w-2'] })
@@ -101,37 +105,43 @@ describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) =
     await expectClean()
   })
 
-  it('updates a host with a long name from an inventory of Kubespray, after it has refused two bad releases', async () => {
-    await ssh.start({ nodes: ['w-1'] })
-    const { folder } = ssh.release
-    await ssh.release.write('hosts', `[kube_node]\nw-1.example.test ansible_host=${ssh.hosts.host('w-1').address}`)
-    const machines = { provider: 'ssh', inventory: join(folder, 'hosts'), release: folder }
-    await bed.startWorker()
-    const refusals = async (kubelet: string) => {
-      await ssh.release.write('services.yaml', `nodes: { kubelet: ${kubelet} }`)
-      return (await (await bed.startType('planRollout', ssh.spec({ machines }))).result()).refusals.join()
-    }
+  itBeforeRelease(
+    'updates a host with a long name from an inventory of Kubespray, after it has refused two bad releases',
+    async () => {
+      await ssh.start({ nodes: ['w-1'] })
+      const { folder } = ssh.release
+      await ssh.release.write('hosts', `[kube_node]\nw-1.example.test ansible_host=${ssh.hosts.host('w-1').address}`)
+      const machines = { provider: 'ssh', inventory: join(folder, 'hosts'), release: folder }
+      await bed.startWorker()
+      const refusals = async (kubelet: string) => {
+        await ssh.release.write('services.yaml', `nodes: { kubelet: ${kubelet} }`)
+        return (await (await bed.startType('planRollout', ssh.spec({ machines }))).result()).refusals.join()
+      }
 
-    expect(await refusals('{ files: [{ from: absent, to: /x }] }')).toContain('absent does not exist on this worker')
-    expect(await refusals('{ version: 1.99.0 }')).toContain('kubelet 1.99 would be newer than an API server')
-    await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
-    expect(await ssh.roll({ machines })).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
-    await expectClean()
-  })
+      expect(await refusals('{ files: [{ from: absent, to: /x }] }')).toContain('absent does not exist on this worker')
+      expect(await refusals('{ version: 1.99.0 }')).toContain('kubelet 1.99 would be newer than an API server')
+      await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
+      expect(await ssh.roll({ machines })).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+      await expectClean()
+    },
+  )
 
-  it('K2 confirms an update that an earlier rollout left unconfirmed, so that a rollback returns to it', async () => {
-    await ssh.start({ nodes: ['w-1'] })
-    await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
-    await bed.startWorker()
-    await ssh.roll()
-    const host = ssh.hosts.host('w-1')
-    await host.run('touch /var/lib/noderoll/kubelet/unconfirmed')
-    await ssh.release.install({ nodes: { kubelet: { version: '2', command: '/bin/false' } } })
+  itBeforeRelease(
+    'K2 confirms an update that an earlier rollout left unconfirmed, so that a rollback returns to it',
+    async () => {
+      await ssh.start({ nodes: ['w-1'] })
+      await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
+      await bed.startWorker()
+      await ssh.roll()
+      const host = ssh.hosts.host('w-1')
+      await host.run('touch /var/lib/noderoll/kubelet/unconfirmed')
+      await ssh.release.install({ nodes: { kubelet: { version: '2', command: '/bin/false' } } })
 
-    expect(await ssh.roll()).toMatchObject({ kind: 'failed', type: 'MachineFailed' })
-    expect(await host.run('systemctl is-active kubelet; tail -c 1 /usr/local/bin/kubelet')).toBe('active\n1')
-    await expectClean()
-  })
+      expect(await ssh.roll()).toMatchObject({ kind: 'failed', type: 'MachineFailed' })
+      expect(await host.run('systemctl is-active kubelet; tail -c 1 /usr/local/bin/kubelet')).toBe('active\n1')
+      await expectClean()
+    },
+  )
 
   it('B29, KTRW-06 continues only after an unbroken period of good health checks', async () => {
     const names = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6']

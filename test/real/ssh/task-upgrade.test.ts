@@ -14,6 +14,7 @@ import {
   killWorker,
   startWorkerOf,
 } from '../../compatibility/upgrade-bed.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { aKernel, installKernel } from '../../support/ssh/example-kernels.ts'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.ts'
 import { HostsBed } from '../../support/ssh/hosts-bed.ts'
@@ -29,22 +30,25 @@ for (const release of testedReleases('19967ced')) {
   describeUpgrade('the current worker with tasks of the release', release, (bed) => {
     const ssh = new HostsBed(bed)
 
-    it('CKS-24 finishes the patch of a worker that was killed in it, and installs nothing twice', async () => {
-      const { repository, spec, first, second } = await startWithPackages(ssh, 'apt', aPackage('glibc', 1))
-      const barrier = new Barrier('glibc')
-      await repository.publish([aPackage('glibc', 2, { after: `${barrier.script}; touch /run/reboot-required` })])
-      await barrier.close(first)
-      const handle = await beginAndKill(bed, release, spec, (kill) => barrier.reached(first).then(kill))
+    itBeforeRelease(
+      'CKS-24 finishes the patch of a worker that was killed in it, and installs nothing twice',
+      async () => {
+        const { repository, spec, first, second } = await startWithPackages(ssh, 'apt', aPackage('glibc', 1))
+        const barrier = new Barrier('glibc')
+        await repository.publish([aPackage('glibc', 2, { after: `${barrier.script}; touch /run/reboot-required` })])
+        await barrier.close(first)
+        const handle = await beginAndKill(bed, release, spec, (kill) => barrier.reached(first).then(kill))
 
-      await bed.startWorker()
-      await barrier.open(first)
+        await bed.startWorker()
+        await barrier.open(first)
 
-      expect(await endAfterHandOver(bed, handle)).toMatchObject(handedOver('w-1'))
-      expect(await bed.endOf(await bed.start(spec))).toMatchObject(doneWith(1))
-      for (const host of [first, second])
-        expect([await host.run(`cat ${SCRIPT_LOG}`), host.boots]).toEqual(['glibc=2', 2])
-      await expectReleased(bed)
-    })
+        expect(await endAfterHandOver(bed, handle)).toMatchObject(handedOver('w-1'))
+        expect(await bed.endOf(await bed.start(spec))).toMatchObject(doneWith(1))
+        for (const host of [first, second])
+          expect([await host.run(`cat ${SCRIPT_LOG}`), host.boots]).toEqual(['glibc=2', 2])
+        await expectReleased(bed)
+      },
+    )
 
     it('knows from the files on a host that its patch is unfinished', async () => {
       const { first, roll } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
@@ -70,7 +74,7 @@ for (const release of testedReleases('19967ced')) {
 
     if (!releasesFrom('f5479211').includes(release)) return
 
-    it('goes back to a package whose file the release has kept', async () => {
+    itBeforeRelease('goes back to a package whose file the release has kept', async () => {
       const { repository, first, roll } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
       await repository.publish([aPackage('openssl', 2)])
       const old = await startWorkerOf(bed, release)

@@ -5,6 +5,7 @@ import { isCordoned } from '../../support/rollout/batch-nodes.ts'
 import { runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { HostsBed } from '../../support/ssh/hosts-bed.ts'
 import { OwnTask } from '../../support/ssh/own-task.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -116,7 +117,7 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     expect(Number(await on('w-1', 'sort -u /etc/applied | wc -l'))).toBe(1)
   })
 
-  it('leaves a slow program running, and keeps later rollouts out until it has ended', async () => {
+  itBeforeRelease('leaves a slow program running, and keeps later rollouts out until it has ended', async () => {
     const task = await start({ apply: 'touch /etc/wanted; until [ -e /run/go ]; do sleep 0.1; done' })
     await on('w-1', 'touch /etc/wanted')
 
@@ -158,28 +159,31 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     expect([await task.applied(), await cordoned()]).toEqual([[1, 1, 1], ['w-1']])
   })
 
-  it('stops at a kubelet that has changed without kubernetesVersion, and then demands that version', async () => {
-    const task = await start()
-    const { kubelets } = bed.cluster
-    const install = async (name: string, kubeletVersion: string): Promise<void> => {
-      kubelets.script(name, { kubeletVersion })
-      const isReported = async (): Promise<boolean> => JSON.stringify(await bed.node(name)).includes(kubeletVersion)
-      await waitUntil(isReported, { for: `the version ${kubeletVersion} of ${name}` })
-    }
-    for (const name of ['w-1', 'w-2']) await install(name, 'v1.20.1')
-    beforeNth(bed, 'awaitTask', 1, () => install('w-1', 'v1.20.2'))
-    const changed = failed('VerifyFailed', /changed the kubelet from v1\.20\.1 to v1\.20\.2/)
+  itBeforeRelease(
+    'stops at a kubelet that has changed without kubernetesVersion, and then demands that version',
+    async () => {
+      const task = await start()
+      const { kubelets } = bed.cluster
+      const install = async (name: string, kubeletVersion: string): Promise<void> => {
+        kubelets.script(name, { kubeletVersion })
+        const isReported = async (): Promise<boolean> => JSON.stringify(await bed.node(name)).includes(kubeletVersion)
+        await waitUntil(isReported, { for: `the version ${kubeletVersion} of ${name}` })
+      }
+      for (const name of ['w-1', 'w-2']) await install(name, 'v1.20.1')
+      beforeNth(bed, 'awaitTask', 1, () => install('w-1', 'v1.20.2'))
+      const changed = failed('VerifyFailed', /changed the kubelet from v1\.20\.1 to v1\.20\.2/)
 
-    expect([await task.roll(), await task.roll()]).toMatchObject([changed, changed])
-    expect([await task.applied(), await cordoned()]).toEqual([[2, 0], ['w-1']])
+      expect([await task.roll(), await task.roll()]).toMatchObject([changed, changed])
+      expect([await task.applied(), await cordoned()]).toEqual([[2, 0], ['w-1']])
 
-    const end = await task.roll({ verify: { timeout: '15s', settle: 0 } }, { kubernetesVersion: '1.20.2' })
+      const end = await task.roll({ verify: { timeout: '15s', settle: 0 } }, { kubernetesVersion: '1.20.2' })
 
-    expect(end).toMatchObject(failed('VerifyFailed', /w-2: .*the kubelet reports 1\.20\.1/))
-    expect(await cordoned()).toEqual(['w-2'])
-  })
+      expect(end).toMatchObject(failed('VerifyFailed', /w-2: .*the kubelet reports 1\.20\.1/))
+      expect(await cordoned()).toEqual(['w-2'])
+    },
+  )
 
-  it('moves a broken pod back, and stays on the first host, also after an edit', async () => {
+  itBeforeRelease('moves a broken pod back, and stays on the first host, also after an edit', async () => {
     const task = await start()
     const { api } = bed.kube
     await runWorkload(api, 'Deployment', 'web', { on: {}, preferred: 'w-2' })

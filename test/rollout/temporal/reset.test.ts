@@ -3,6 +3,7 @@ import { beforeEach, expect, it } from 'vitest'
 import { NoderollClient } from '../../../src/client/index.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { REBOOT } from '../../support/rollout/tied-pods.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { resetBefore } from '../../support/temporal/reset.ts'
 import { stockShell } from '../../support/temporal/stock-shell.ts'
 import { commandsFor, outOfService, RESIZE, rollUntilOff, stops } from './scenes.ts'
@@ -40,7 +41,7 @@ describeRollout('a reset of the workflow', {}, (bed) => {
     expect(stops(bed)).toEqual(['stop w-1', 'stop w-2', 'stop w-3'])
   })
 
-  it('CKS-24 returns the stopped machine to service before it ends for a cancel', async () => {
+  itBeforeRelease('CKS-24 returns the stopped machine to service before it ends for a cancel', async () => {
     const end = await bed.endOf(await goBack('preflightBatch', 'cancel'))
 
     expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'cancelled', state: 'Running' } })
@@ -106,7 +107,7 @@ describeRollout('a reset of the workflow', {}, (bed) => {
     expect(stops(bed)).toHaveLength(3)
   })
 
-  it('is one rollout for watch, for a handle and for the list', async () => {
+  itBeforeRelease('is one rollout for watch, for a handle and for the list', async () => {
     const { handle, goOn } = await rollUntilOff(bed, 2)
     await handle.signal('pause')
     goOn()
