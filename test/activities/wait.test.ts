@@ -142,7 +142,7 @@ describe('waiting for a condition', () => {
   })
 
   it('checks frequently again after a change was sent, even if the step had already waited', async () => {
-    vi.useFakeTimers({ toFake: ['performance'] })
+    vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] })
     onTestFinished(() => void vi.useRealTimers())
     let hasSent = false
     const looks: number[] = []
@@ -150,17 +150,17 @@ describe('waiting for a condition', () => {
     await wait({
       look: async (): Promise<Seen<true>> => {
         if (!hasSent) {
-          vi.advanceTimersByTime(20_000)
+          vi.advanceTimersByTime(200_000)
           hasSent = true
           return { why: ['sent'], atOnce: true }
         }
         looks.push(Date.now())
-        return looks.length < 10 ? { why: ['under way'] } : { done: true }
+        return looks.length < 3 ? { why: ['under way'] } : { done: true }
       },
     })
 
     const pauses = looks.slice(1).map((at, index) => at - (looks[index] ?? 0))
-    // After sending a change, `waitFor` must use short pauses again. Otherwise, each pause would be at least a second.
-    expect(Math.min(...pauses)).toBeLessThan(990)
+    // After sending a change, `waitFor` must use short pauses again. Otherwise, each pause would be at least 10 s.
+    expect(Math.min(...pauses)).toBeLessThan(9_900)
   })
 })
