@@ -5,6 +5,7 @@ import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
 import { offerings } from '../support/open-change/bad-change.ts'
 import { RolloutBed } from '../support/rollout/rollout-bed.ts'
 import { makeNotReady } from '../support/rollout/story-world.ts'
+import { allowTestPod } from '../support/rollout/test-pod-role.ts'
 import { untilHold } from '../support/steering/holds.ts'
 import { startTemporal } from '../support/temporal/temporal.ts'
 import { waitUntil } from '../support/wait.ts'
@@ -34,6 +35,7 @@ describeUpgrade('the hand-over of a run of', LAST_RELEASE, (bed) => {
       await own.close()
       await temporal.stop()
     })
+    await allowTestPod(own)
     const { cloud } = await own.startCluster({ workers: 4 })
     const killAt = { call: 'setOffering', machine: 'w-3' } as const
     const old = await beginAndKill(own, LAST_RELEASE, own.withDefaults(ONE_BY_ONE), (kill) =>

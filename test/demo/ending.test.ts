@@ -40,7 +40,8 @@ async function expectNothingLeft(): Promise<void> {
 }
 
 it('a demo that needs root says so before it installs anything', async () => {
-  for (const file of ['scripts/demo.mjs', 'scripts/install.mjs']) await cp(join(ROOT, file), join(folder, file))
+  for (const file of ['scripts/demo.mjs', 'scripts/install.mjs', 'scripts/require-node.mjs'])
+    await cp(join(ROOT, file), join(folder, file))
   await chmod(folder, 0o755)
   const args = ['--import', WITHOUT_ROOT, 'scripts/demo.mjs', '--task', 'patch', '--provider=ssh']
   const demo = new CommandProcess(spawn(process.execPath, args, { cwd: folder, env: { PATH: folder } }))

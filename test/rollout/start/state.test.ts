@@ -24,7 +24,7 @@ describeRollout('the stored state and settings of a cluster', { proxy: true, kee
   async function arrangeRecord(): Promise<Record<string, string>> {
     await bed.roll({ rollout: false, pools: { worker: {} } })
     await bed.kube.api.ok('PATCH', CONFIG_MAP, {
-      data: { state: 'Alert', lastError: 'w-9 went up in smoke' },
+      data: { state: 'Alert', lastError: 'w-9 went up in smoke', lastErrorKind: 'failure' },
     })
     return (await bed.record()) ?? {}
   }

@@ -10,7 +10,8 @@ import { RolloutBed } from '../../support/rollout/rollout-bed.ts'
 import { beforeNth } from '../../support/rollout/workloads.ts'
 import { useTimeSkipping } from '../../support/run/parts.ts'
 import { timelineOf, untilHold } from '../../support/steering/holds.ts'
-import { startTemporal, type TemporalServer } from '../../support/temporal/temporal.ts'
+import { startSkippingTemporal } from '../../support/temporal/skipping-server.ts'
+import type { TemporalServer } from '../../support/temporal/temporal.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 const pools = { worker: { offering: 'large' } }
@@ -22,9 +23,11 @@ let bed: RolloutBed
 useTimeSkipping()
 
 beforeAll(async () => {
-  // If the dev server delays a new run after a very short one, it skips all skipped time once more.
-  const dynamicConfig = { 'history.workflowIdReuseMinimalInterval': '0s' }
-  temporal = await startTemporal({ suggestContinueAsNew: 60, dynamicConfig })
+  temporal = await startSkippingTemporal([], {
+    'limit.historyCount.suggestContinueAsNew': 60,
+    // If the server delays a new run after a very short one, it skips all skipped time once more.
+    'history.workflowIdReuseMinimalInterval': '0s',
+  })
   bed = await RolloutBed.open({ temporal })
 })
 afterEach(() => bed.clean())

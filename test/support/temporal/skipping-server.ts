@@ -26,7 +26,10 @@ const DYNAMIC_CONFIG = {
 }
 
 /** Starts Temporal's own server in a version that can skip time. It has no Web UI. */
-export async function startSkippingTemporal(namespaces: readonly string[]): Promise<TemporalServer> {
+export async function startSkippingTemporal(
+  namespaces: readonly string[],
+  settings: object = {},
+): Promise<TemporalServer> {
   const [cli, program] = await Promise.all([ensureTemporalCli(), ensureSkippingServer()])
   return withFreePorts(async (processes) => {
     const port = await freePort()
@@ -36,7 +39,11 @@ export async function startSkippingTemporal(namespaces: readonly string[]): Prom
     const server = await processes.start({
       name: 'temporal',
       program,
-      args: await configureServer(processes.folder, { port, persistence, dynamicConfig: DYNAMIC_CONFIG }),
+      args: await configureServer(processes.folder, {
+        port,
+        persistence,
+        dynamicConfig: { ...DYNAMIC_CONFIG, ...settings },
+      }),
       ready: () => addNamespaces(address, ['default', ...namespaces]),
     })
     const stop = ({ keepLogs = false } = {}) => processes.stop({ keepFolder: keepLogs })
