@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { NO_TEST_POD, play } from '../case.ts'
+import { REBOOT, UNHEALTHY } from '../cases/words.ts'
 import type { App, End, Story } from '../story.ts'
-import { REBOOT, UNHEALTHY } from './words.ts'
 
 const FROM_INIT = { slowStart: true, drain: { startFirst: 'auto' } }
 const db = { name: 'db', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const

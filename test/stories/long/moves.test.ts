@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { ALL, saying, UNHEALTHY } from '../cases/words.ts'
 import { playDrains } from '../drain/case.ts'
 import { type Asked, type DrainStep, type DrainStory, MOVE, newPool } from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
 import type { App } from '../story.ts'
-import { ALL, saying, UNHEALTHY } from './words.ts'
 
 const WEB = { name: 'web', on: [...ALL, 'w-1'] }
 const AGENT = { name: 'agent', kind: 'DaemonSet' } as const
