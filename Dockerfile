@@ -33,7 +33,6 @@ COPY --from=build /app/bin /usr/local/bin
 COPY --from=build /app/package.json /app/LICENSE ./
 COPY --from=build /app/dist dist
 COPY --from=build /app/recipes recipes
-# Older specs can name this driver by its path.
 ENV NODE_ENV=production NODEROLL_HEALTH_PORT=8080
 USER 65532:65532
 EXPOSE 8080

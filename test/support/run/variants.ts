@@ -6,6 +6,6 @@ export function variants<const T>(...rows: readonly T[]): readonly T[] {
 }
 
 /** Like `it`, for a slow test in a file that CI runs. */
-export function itBeforeRelease(title: string, test: () => Promise<void>): void {
-  for (const one of variants(title)) it(one, test)
+export function itBeforeRelease(title: string, test: () => Promise<void>, timeoutMs?: number): void {
+  for (const one of variants(title)) it(one, test, timeoutMs)
 }
