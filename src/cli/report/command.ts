@@ -1,9 +1,11 @@
 import { type Command, InvalidArgumentError } from 'commander'
+import type { TargetRequest } from '../../client/check-request.ts'
 import { NoderollError } from '../../client/noderoll-error.ts'
+import type { RolloutHandle } from '../../client/rollout-handle.ts'
 import { addKubeconfigOptions } from '../input/kubeconfig-target.ts'
 import { type RolloutOptions, workflowIdOption } from '../input/options.ts'
 import { addClusterArgument, type FileOption, readAnySubject } from '../input/spec-argument.ts'
-import { connected } from '../session/connected.ts'
+import { connected, type Session } from '../session/connected.ts'
 import { ownRollout, storedName } from '../session/own-rollout.ts'
 import { shown } from '../session/shown-rollout.ts'
 import { reportHtml } from './html.ts'
@@ -26,14 +28,8 @@ export function addReport(program: Command): void {
         throw new NoderollError('usage', `--html and --output ${options.output} are two formats; use only one of them`)
       const asked = await readAnySubject(argument, options)
       await connected(options, async (session) => {
-        const { noderoll, client, output } = session
-        const cluster = await storedName(session, asked)
-        const { findRun } = await import('../../client/find-run.ts')
-        const isShort = options.runId !== undefined && !options.runId.includes('-')
-        const { workflowId, runId } = isShort ? await findRun(client, cluster, options.runId ?? '') : options
-        const rollout = runId
-          ? noderoll.rollout(cluster, workflowId, runId)
-          : await ownRollout(session, asked, workflowId)
+        const { output } = session
+        const rollout = await selectedRollout(session, asked, options)
         const report = await (await shown(session, rollout)).report()
         // `output` would wrap long lines in a terminal, which breaks the tables.
         if (options.output === 'text')
@@ -41,6 +37,18 @@ export function addReport(program: Command): void {
         else output.answer(report, reportMarkdown)
       })
     })
+}
+
+async function selectedRollout(
+  session: Session,
+  asked: string | TargetRequest,
+  { workflowId, runId }: ReportOptions,
+): Promise<RolloutHandle> {
+  if (runId === undefined) return ownRollout(session, asked, workflowId)
+  const cluster = await storedName(session, asked)
+  const { findRun } = await import('../../client/find-run.ts')
+  const run = runId.includes('-') ? { workflowId, runId } : await findRun(session.client, cluster, runId)
+  return session.noderoll.rollout(cluster, run.workflowId, run.runId)
 }
 
 function parseRunId(text: string): string {
