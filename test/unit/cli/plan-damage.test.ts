@@ -54,6 +54,14 @@ it('lists the workloads that run twice, and no other', () => {
   expect(planWith(pods, { policy: DRAIN_POLICY }).text).not.toContain('run twice')
 })
 
+it('advises the role only for a workload that lacks it', () => {
+  const id = 'Deployment shop/bot'
+  const obstacles = new Map([[id, 'the API server refused']])
+
+  expect(planWith([podOf('bot')], { obstacles, lackRole: new Set([id]) }).text).toContain('noderoll-start-first')
+  expect(planWith([podOf('bot')], { obstacles }).text).not.toContain('noderoll-start-first')
+})
+
 it.each<[string, PodRecord[], string, string]>([
   ['nothing', [podOf('web')], '', ''],
   ['only scratch files', [erasing('web', '/tmp')], '', ''],

@@ -75,6 +75,13 @@ it.each<[string, Partial<AccountFacts>, AccountedJob | null, RegExp]>([
 })
 
 it.each([
+  ['is still due', withProgress('due'), true],
+  ['has failed', { ...withProgress('done'), ...withNode({ marks: FAILED }) }, undefined],
+])('tells whether a host that %s only waits for its turn', (_, facts, onlyWaits) => {
+  expect(accountOf(factsOf(facts), ended()).reasons.map((reason) => reason.onlyWaits)).toEqual([onlyWaits])
+})
+
+it.each([
   ['etcd', undefined],
   ['control', { count: 1, names: ['w-1'] }],
 ])('counts a host whose role control is due against a job for the pool %s only if that is its pool', (pool, left) => {

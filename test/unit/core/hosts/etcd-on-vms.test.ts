@@ -149,7 +149,7 @@ it('lets a member give its pods to a canary', () => {
     .named('w-1')
     .map((member) => asDonor({ member, how: 'roll', why: '' }, cluster, START_POSITION))
 
-  expect(donors).toMatchObject([{ node: 'w-1' }])
+  expect(donors).toMatchObject([{ node: 'w-1', isDonor: true }])
 })
 
 it.each([
