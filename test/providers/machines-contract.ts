@@ -97,7 +97,7 @@ export function anyMachinesContract(
         expect(await kindOf(change(id, signal()))).toBe('unreachable')
       }))
 
-    it('reports the cloud as unreachable within 20 s if requests get no response', () =>
+    it('reports the cloud as unreachable if requests get no response', () =>
       using(async ({ machines, change, id, fallSilent }) => {
         await fallSilent()
         const caller = deadline()

@@ -41,9 +41,10 @@ it('B35 loses at most one read for each connection that goes silent, as when its
   const silent = links.length
   const read = () => api.call(VERSION, patient()).then(({ code }) => code, String)
 
-  const answers = [await read(), await read(), await read(), await read()]
+  const answers = await Array.fromAsync({ length: silent + 3 }, read)
 
   expect(answers.filter((code) => code !== 200).length, answers.join('\n')).toBeLessThanOrEqual(silent)
+  expect(links.length, 'an answer must come through a new connection').toBeGreaterThan(silent)
 })
 
 it('takes a new connection for each request that must reach the balancer again', async () => {

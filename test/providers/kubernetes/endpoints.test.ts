@@ -78,7 +78,7 @@ describe('B35 a single API server', () => {
     await expect(cluster.nodes(patient())).rejects.toEqual(portError('unreachable', /connection/))
   })
 
-  it('that never responds: an aborted request ends at once with the caller’s abort reason', async () => {
+  it('that never responds: an aborted request ends with the caller’s abort reason', async () => {
     const { cluster } = await bed.open()
     const hole = bed.proxy.on({ path: NODES }, blackHole())
     const caller = new AbortController()
