@@ -3,6 +3,7 @@ import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow'
 import type { Admission } from '../core/admission/rule.ts'
 import type { Progress, ProgressRequest } from '../core/model/progress.ts'
 import type { PlanReport } from './activities.ts'
+import type { WatchView } from './workloads.ts'
 
 export interface CancelRequest {
   /** If true, the rollout restores nodes that it has not stopped yet. If false, it finishes all nodes in progress. */
@@ -21,6 +22,9 @@ export const waitingSignal = defineSignal<[{ subject: string; why: readonly stri
 
 /** Activities send this query before they repeat a request that takes a node out of service. */
 export const admissionQuery = defineQuery<Admission>('admission')
+
+/** The watch of the workloads sends this query while one of them is in trouble. */
+export const watchQuery = defineQuery<WatchView>('watch')
 
 export const progressQuery = defineQuery<Progress, [ProgressRequest?]>('progress')
 /**

@@ -11,11 +11,12 @@ import { acceptFailure } from '../../src/workflows/accept-failure.ts'
 import { currentRollout } from '../../src/workflows/cluster-rollout.ts'
 import { clusterStatus, planRollout } from '../../src/workflows/read-only.ts'
 import { accountOf } from './account.ts'
-import { type Spec, writtenByInit } from './init.ts'
+import { type Spec, writtenByInit, writtenForHosts } from './init.ts'
 import { AdviceHarms } from './judge/advice-harm.ts'
 import { leftAtStop, retryMachinesOf, spreadByRetry } from './judge/aftermath.ts'
 import { type Count, censusOf } from './judge/census.ts'
 import { BLOCKED, judge } from './judge/judge.ts'
+import { NewOutages } from './judge/new-outages.ts'
 import { DownApps } from './judge/reported-down.ts'
 import { TollKeeper, worseThanWaiting } from './judge/toll.ts'
 import { Witness } from './judge/witness.ts'
@@ -130,6 +131,7 @@ class User implements Controls {
     const world = this.#world
     await world.build(firstSizesOf(world.story))
     if (world.story.init) this.#fromInit = (await writtenByInit(world)).spec
+    if (world.story.isPatch) this.#fromInit = await writtenForHosts(world)
     scheduleLife(world, this)
     await sleep((START_SECONDS - OLD_SECONDS - seconds()) * 1000)
     const before = censusOf(world)
@@ -249,7 +251,7 @@ class User implements Controls {
     const planBefore = run.plansFirst ? await this.#plan(run) : undefined
     const [world, began] = [this.#world, seconds()]
     const readyBefore = Object.fromEntries([...world.apps.values()].map(({ name, ready }) => [name, ready]))
-    const witness = new Witness(world, run.spec?.undo)
+    const [witness, newOutages] = [new Witness(world, run.spec?.undo), new NewOutages(world)]
     let atFailure: Count[] | undefined
     this.#beforeMove = () => {
       atFailure ??= censusOf(world, before)
@@ -263,6 +265,7 @@ class User implements Controls {
     const told = await this.#execute(specOf(world.story, run, this.#fromInit))
     world.isRolling = false
     witness.close()
+    newOutages.close()
     world.trace(`= ${told.type}: ${told.said}`)
     const counts = censusOf(world, before)
     const stops = world.stops.splice(0)
@@ -288,7 +291,16 @@ class User implements Controls {
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
-    const judged = await judge({ ...told, ...state, world, run, counts: atFailure ?? counts, witness, downApps })
+    const judged = await judge({
+      ...told,
+      ...state,
+      world,
+      run,
+      counts: atFailure ?? counts,
+      witness,
+      newOutages,
+      downApps,
+    })
     const end = { ...told, ...state, planBefore, ...judged, retryMachines: retryMachinesOf(last, run, state) }
     const left = judged.verdict === AT_BAD_CHANGE ? leftAtStop(counts, world) : []
     return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(end)] }

@@ -12,6 +12,7 @@ export const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, m
 export function specOf(story: Story, run: Run, fromInit: Spec | undefined): object {
   const size = run.size ?? NEW_SIZE
   const etcd = story.control && { etcd: { provider: 'simulated' } }
+  if (story.isPatch) return { ...fromInit, task: { name: 'patch' }, ...story.spec, ...run.spec }
   const written = fromInit
     ? resized(fromInit, size)
     : { ...TARGET, rollout: true, pools: poolsOf(story, size), ...etcd }

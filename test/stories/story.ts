@@ -18,6 +18,10 @@ export interface Story {
   readonly pools?: readonly number[] | undefined
   /** So many of the last nodes are `medium`, and form a pool that keeps this size. */
   readonly kept?: number | undefined
+  /** The machines are one group, which replaces them. */
+  readonly isGroup?: true
+  /** The job is the task `patch`, over SSH. A bad one has the size `PATCHED`. */
+  readonly isPatch?: true
   /** The user edits the sizes in the spec that `init` writes. So that `init` finds `pools`, each has its own size. */
   readonly init?: true
   /** How many pods fit on a node, apart from those of DaemonSets. Default: 32. */
@@ -167,6 +171,7 @@ export interface BadChange {
    * - `no resolver`, `small packets`: it has lost its resolver, or its paths drop large packets. Only a test pod notices.
    * - `no image`: it cannot pull the image of `app`.
    * - `no disks`: no volume attaches to it.
+   * - `flaps`: its pods are not Ready for 100 of each 150 s.
    * - `fails clients`: a pod of `app` is Ready there, but the apps that use it fail.
    */
   readonly symptom:
@@ -179,6 +184,7 @@ export interface BadChange {
     | 'no image'
     | 'no disks'
     | 'fails clients'
+    | 'flaps'
   /** Default: all apps but DaemonSets. */
   readonly app?: string | undefined
   /** The fault comes with the return to the old size instead. */
@@ -237,6 +243,8 @@ export interface LifeEvent {
     // Karpenter taints the node, and drains and deletes it after `lasts`.
     | 'node is replaced'
     | 'disk fills'
+    // A kubelet ends a pod for lack of disk space, and its object stays.
+    | 'kubelet evicts'
   /** Default: the first app. */
   readonly app?: string | undefined
   /** Default: the start of the first rollout. */

@@ -7,8 +7,6 @@ import type { PodRecord } from '../../core/model/pods.ts'
 export interface DrainOwner {
   /** Reads the node. Throws if the owner may no longer drain it. */
   confirm(): Promise<NodeRecord | null>
-  /** Throws if pods crash on changed nodes, and the drain would only prolong their outage. */
-  mustBeHarmless?(): Promise<void>
   /** True after a failure of the change, and in an undo. A budget that needs no pod then keeps no broken one. */
   readonly isRepair?: boolean
   cordonAgain(node: NodeRecord): Transition

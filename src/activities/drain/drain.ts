@@ -69,7 +69,6 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
 async function advance(parts: Drain): Promise<Seen<Drained>> {
   const { input, owner, node, pods, balancers, evictor } = parts
   await node.mustBeMine()
-  await owner.mustBeHarmless?.()
   const left = await pods.read()
 
   const first = pods.last.awaitsScheduler ? [AWAITS_SCHEDULER] : await balancers.whyTooEarly()

@@ -1,6 +1,5 @@
 import { rolesOf } from '../../core/cluster/drain-roles.ts'
 import { doubtsAfterMove, unseenJobs } from '../../core/forecast/move-doubts.ts'
-import { withRuns } from '../../core/forecast/new-nodes.ts'
 import type { Aftermath } from '../../core/model/applications.ts'
 import type { Change } from '../../core/model/change.ts'
 import type { DrainAccount, StoredDrain } from '../../core/model/node-drain.ts'
@@ -12,6 +11,7 @@ import { withReceivers } from '../cluster/drain-facts.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
 import { readMove } from '../cluster/read-move.ts'
 import type { Step } from '../run/define-step.ts'
+import { faultsSoFar } from '../steering/note-crashes.ts'
 import { testLateNodes } from '../test-pod/test-new-nodes.ts'
 import { withEarlierFailures } from './failed-jobs.ts'
 
@@ -24,13 +24,13 @@ export async function judgeMove(
   facts: ClusterFacts,
   { drain: stored = {}, workloads, since }: Change,
   policy: WorkloadPolicy,
-  { down = [], others }: Aftermath = {},
+  { others }: Aftermath = {},
 ): Promise<Judged> {
   const sinceMs = Date.parse(since)
   const move = await readMove(step, facts, stored, policy)
-  const seen = { ...stored, ...withRuns(stored, move.pods.runsSince(sinceMs), move.targets) }
+  const seen = { ...stored, ...faultsSoFar(stored, facts, move) }
   const drain = { ...seen, ...(await withEarlierFailures(step, seen, facts.record.value)) }
-  const end = { drain, down, moved: workloads.map(({ id }) => id), seconds: (Date.now() - sinceMs) / 1000 }
+  const end = { drain, moved: workloads.map(({ id }) => id), seconds: (Date.now() - sinceMs) / 1000 }
   const { doubts, ignored } = doubtsAfterMove(move, end)
   const { faults, whyUntested, gap, skipped } = await testLateNodes(
     step,
@@ -39,7 +39,7 @@ export async function judgeMove(
   )
   const unchecked = [
     ...(whyUntested ? [`the network of the new nodes was ${whyUntested}`] : []),
-    ...(down.length === 0 && others === undefined ? ['noderoll could not check what is down'] : []),
+    ...(others === undefined ? ['noderoll could not check what is down'] : []),
   ]
   const untested = [
     ...(gap ? [`the network of the new nodes was ${gap}`] : []),

@@ -110,6 +110,7 @@ export const release = defineStep<'release', 'needsLease'>(
       const concluded = conclude(withOutages(withChangedHosts(now), input, applications, holder), input, {
         facts,
         before: found.machines,
+        down: applications.unexcused ?? [],
         holder,
       })
       // An earlier attempt of this step may have stored the verdict.

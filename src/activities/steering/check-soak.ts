@@ -19,9 +19,7 @@ import { inParallel } from '../../ports/in-parallel.ts'
 import { readFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
 import { defineStep } from '../run/define-step.ts'
-import { crashingWorkloads } from '../workloads/broken-recovery.ts'
 import { type ChangedFacts, lostOffers, readChanged, surveyChange } from '../workloads/changed-facts.ts'
-import { hopelessAmong } from '../workloads/early-stop.ts'
 import { restartWarnings } from '../workloads/restarts.ts'
 import { learnFrom } from '../workloads/stored-baseline.ts'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.ts'
@@ -79,11 +77,7 @@ export const checkSoak = defineStep<'checkSoak'>(
     await learnFrom(survey, judged)
     const harms = judged.flatMap(harmInSoak)
     const [restarts] = restartWarnings(survey)
-    if (harms.length === 0) return { ...ofNodes, restarts, harmed: lost }
-    const now = await surveyChange(step, facts, { spec, reader, open: workloads, inProgress: [] })
-    const hopeless = await hopelessAmong(await now.of(harms.map(({ id }) => id)), now, facts, spec.drain)
-    const crashing = hopeless.length > 0 && { crashing: crashingWorkloads(hopeless).why }
-    return { ...ofNodes, restarts, harmed: bounded([...lost, ...harms]), ...crashing }
+    return { ...ofNodes, restarts, harmed: bounded([...lost, ...harms]) }
   },
 )
 
@@ -91,7 +85,7 @@ export const checkSoak = defineStep<'checkSoak'>(
 async function readNewNodes(step: Step, workloads: WorkloadPolicy): Promise<{ broken: string[]; harmed: Harm[] }> {
   const facts = await readFacts(step, [], 'recent')
   const pods = await step.connections.cluster.allPods('recent', step.attempt.signal)
-  await noteCrashes(step, facts.changes, { ...rolesOf(facts.members), pods, workloads })
+  await noteCrashes(step, facts, { ...rolesOf(facts.members), pods, workloads })
   const grown = whyPoolHasGrown(facts)
   return {
     broken: grown ? [`${grown}; ${CAP_OLD_POOL.text}`] : [],

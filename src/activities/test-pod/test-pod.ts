@@ -2,7 +2,7 @@ import type { ClusterDns, PodCheck, TestPodSettings, TestPodState } from '../../
 import { probesOf } from '../../core/offer/pod-checks.ts'
 import type { TestPodPlace, TestPods } from '../../ports/test-pods.ts'
 import { mayStillWrite, type Step } from '../run/define-step.ts'
-import { poll } from './poll.ts'
+import { poll } from '../run/poll.ts'
 
 /** The test pod of one node. Its name is fixed, so another step or worker finds it again. */
 export class TestPod {

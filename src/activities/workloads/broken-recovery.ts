@@ -4,7 +4,7 @@ import { type Remedy, safestFirst } from '../../core/findings/remedy.ts'
 import type { NodeRecord } from '../../core/model/node.ts'
 import { awaitsUnseal, type PodRecord, podName } from '../../core/model/pods.ts'
 import { uncordon } from '../../core/remedies/for-nodes.ts'
-import { bounded, sayNames, sayReasons } from '../../core/text/lists.ts'
+import { sayNames, sayReasons } from '../../core/text/lists.ts'
 import type { Judged } from '../../core/workloads/judgement.ts'
 import { doubtsOf } from '../../core/workloads/judgement.ts'
 import { lacksRoom } from '../../core/workloads/new-pods.ts'
@@ -46,13 +46,9 @@ export function noWorkerAfter(seconds: number, nodes: readonly string[]): Broken
 export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occasion: Occasion | null): Broken {
   const what = occasion ? `did not recover within ${seconds} s (workloads.timeout)` : 'fail again after each recovery'
   const kept = occasion?.kind === 'beforeDeletion' ? '. noderoll keeps the old machine, because they may need it' : ''
-  const withoutRoom = harmed.flatMap(({ gaps }) => gaps.flatMap(({ pod }) => (pod && lacksRoom(pod) ? pod : [])))
   const mayBeSlow = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.hasFailed && !pod?.crash))
-  const sealed = harmed.flatMap(({ pods }) => pods.filter(awaitsUnseal))
   const remedies: Remedy[] = [
-    ...(sealed.length > 0 ? [unseal(sealed)] : []),
-    ...harmed.flatMap(({ pods }) => pods.flatMap(joinHolder)).slice(0, 1),
-    ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
+    ...forKnownCauses(harmed),
     { kind: 'repair', text: 'fix what kubectl describe pod shows' },
     ...(mayBeSlow ? [moreTime(seconds)] : []),
     ...skipRemedies(harmed),
@@ -62,12 +58,20 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
 }
 
 /** For a stop before `workloads.timeout`. */
-export function crashingWorkloads(harmed: readonly Judged[]): Broken {
-  const { drain, timeoutSeconds = 0 } = harmed[0]?.around ?? {}
-  const why = `workloads kept ${drain ? 'failing after the move' : 'crashing on changed nodes'}: ${sayReasons(harmed.map((one) => one.why))}`
-  const failing = bounded(harmed.map(({ id }) => id))
-  const remedies = [...(drain ? [moreTime(timeoutSeconds)] : []), ...skipRemedies(harmed)]
-  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], failing, doubts: doubtsOf(harmed) }
+export function failingWorkloads(harmed: readonly Judged[], seconds: number): Broken {
+  const why = `workloads kept failing: ${sayReasons(harmed.map((one) => one.why))}`
+  const remedies = [...forKnownCauses(harmed), moreTime(seconds, 'the fault passes by itself'), ...skipRemedies(harmed)]
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], doubts: doubtsOf(harmed) }
+}
+
+function forKnownCauses(harmed: readonly Judged[]): Remedy[] {
+  const withoutRoom = harmed.flatMap(({ gaps }) => gaps.flatMap(({ pod }) => (pod && lacksRoom(pod) ? pod : [])))
+  const sealed = harmed.flatMap(({ pods }) => pods.filter(awaitsUnseal))
+  return [
+    ...(sealed.length > 0 ? [unseal(sealed)] : []),
+    ...harmed.flatMap(({ pods }) => pods.flatMap(joinHolder)).slice(0, 1),
+    ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
+  ]
 }
 
 function joinHolder({ heldVolume, ...pod }: PodRecord): Remedy[] {
@@ -85,8 +89,8 @@ function makeRoom(pods: readonly PodRecord[]): Remedy {
   return { kind: 'repair', text }
 }
 
-function moreTime(seconds: number): Remedy {
+function moreTime(seconds: number, condition = 'the pods only start slowly'): Remedy {
   const timeout = `${Math.ceil((2 * seconds) / 60)}m`
-  const text = `increase workloads.timeout to ${timeout}, if the pods only start slowly`
+  const text = `increase workloads.timeout to ${timeout}, if ${condition}`
   return { kind: 'wait', text, spec: { workloads: { timeout } } }
 }

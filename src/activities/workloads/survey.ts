@@ -1,7 +1,7 @@
 import { union } from '../../core/model/change.ts'
 import { keyOf } from '../../core/model/machine-key.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
-import type { Disturbed, WorkloadId } from '../../core/model/workload-state.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
 import { isWatched } from '../../core/offer/offer-of-node.ts'
 import { pastsWithUndo } from '../../core/workloads/awaiting-undo.ts'
 import { provenPods } from '../../core/workloads/baseline.ts'
@@ -11,7 +11,7 @@ import { has, type Judged, judge } from '../../core/workloads/judgement.ts'
 import { hasRoomForMore, type Memory } from '../../core/workloads/past.ts'
 import { type CheckedSpec, isSkipped, mayDiffer, needsJudgement, type Scrutiny } from '../../core/workloads/scope.ts'
 import type { Surroundings } from '../../core/workloads/surroundings.ts'
-import { isDaemonSet, missingPods, workloadPolicy } from '../../core/workloads/workload.ts'
+import { missingPods, workloadPolicy } from '../../core/workloads/workload.ts'
 import { inParallel } from '../../ports/in-parallel.ts'
 import type { ClusterPods } from '../../ports/workloads.ts'
 import type { Step } from '../run/define-step.ts'
@@ -28,8 +28,6 @@ interface Sources {
   readonly pods: ClusterPods
   readonly memory: Memory
   readonly around: Surroundings
-  /** If set, no other workload counts unless the caller names it, and no DaemonSet does. */
-  readonly moved?: readonly Disturbed[] | undefined
   /** How long the check has waited for one workload. Default: as long as for all. */
   readonly clockOf?: ((id: WorkloadId) => number) | undefined
 }
@@ -64,19 +62,19 @@ export function surveyOf(sources: Sources): Survey {
       .filter(
         (tally) => mayDiffer(tally, baseline) && needsJudgement(pods.of(tally.id), pastOf(tally.id), around, scrutiny),
       )
-    return of(union(ids, inScope([...troubled.map(({ id }) => id), ...(await withoutPods())])))
+    return of(union(ids, [...troubled.map(({ id }) => id), ...(await withoutPods())]))
   }
 
   async function withAll(ids: readonly WorkloadId[]): Promise<Judged[]> {
     const all = await reader.allWorkloads()
     if (all === 'forbidden') reader.warnings.add(UNLISTED)
     const incomplete = all === 'forbidden' ? pods.tallies() : all.filter((one) => missingPods(one) > 0)
-    return withTroubled(union(ids, inScope(incomplete.map(({ id }) => id))))
-  }
-
-  function inScope(ids: readonly WorkloadId[]): readonly WorkloadId[] {
-    const moved = sources.moved && new Set(sources.moved.map(({ id }) => id))
-    return moved ? ids.filter((id) => moved.has(id)) : ids
+    return withTroubled(
+      union(
+        ids,
+        incomplete.map(({ id }) => id),
+      ),
+    )
   }
 
   /** The baseline has only keys. If this worker has seen no pod for one of them, a list must find its workload. */
@@ -104,7 +102,6 @@ export function surveyOf(sources: Sources): Survey {
   }
 
   async function judgeNow(id: WorkloadId): Promise<Judged[]> {
-    if (sources.moved && isDaemonSet(id)) return []
     const workload = await reader.workload(id)
     const own = await Promise.all(pods.of(id).map((pod) => withHeldVolume(pod, sources)))
     if (workload === null || isSkipped({ id, workload, pods: own }, spec)) {

@@ -143,7 +143,7 @@ export class HistoryLog {
   async #addStep(event: HistoryEvent): Promise<void> {
     const scheduled = event.activityTaskScheduledEventAttributes
     // It runs beside the whole rollout, and is no part of its work.
-    if (scheduled?.activityType?.name === 'awaitOutage') return
+    if (todaysName(scheduled?.activityType?.name ?? '') === 'watchWorkloads') return
     if (scheduled) {
       const input = (await this.#first<StepInput>(scheduled.input)) ?? {}
       this.#isUndo ||= input.spec?.job?.undo === 'own'

@@ -21,6 +21,7 @@ const ACTIVITY_NAMES: Readonly<Record<string, string>> = {
   drainNodeWithoutOverlap: 'drainNode',
   updateServices: 'installServices',
   restoreServices: 'revertServices',
+  awaitOutage: 'watchWorkloads',
 }
 
 export function todaysName(activity: string): string {

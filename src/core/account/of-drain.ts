@@ -1,7 +1,5 @@
 import { rolesOf } from '../cluster/drain-roles.ts'
 import { compareNames } from '../cluster/order.ts'
-import { workingAtBaseline } from '../drain/last-pod.ts'
-import type { Baseline } from '../model/baseline.ts'
 import { type Change, union } from '../model/change.ts'
 import { drainMarkOf } from '../model/drain-mark.ts'
 import { keyOf } from '../model/machine-key.ts'
@@ -12,12 +10,10 @@ import type { SomeNodes } from '../model/nodes-so-far.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
-import { withoutKind } from '../model/workload-state.ts'
 import { bounded, sayNames } from '../text/lists.ts'
 import { healthOf, isUnschedulable, type Timing } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { belongsToNode } from '../workloads/room.ts'
-import type { Tally } from '../workloads/scope.ts'
 import { byWorkload, isDaemonSet, isFinished } from '../workloads/workload.ts'
 
 /** Returns why a drain is not done, although it has passed its last check. */
@@ -94,15 +90,4 @@ function wayBack(to: string, policy: DrainPolicy | undefined): string[] {
 
 function some(nodes: readonly NodeRecord[]): SomeNodes {
   return { count: nodes.length, names: bounded(nodes.map(({ name }) => name).sort(compareNames)) }
-}
-
-/** A maintenance judges only what it has moved. It names each other workload that has lost pods meanwhile. */
-export function otherFaults({ workloads }: Change, baseline: Baseline | null, tallies: readonly Tally[]): string[] {
-  const isMoved = (id: WorkloadId): boolean => !isDaemonSet(id) && workloads.some((one) => one.id === id)
-  const lacking = tallies.flatMap(({ id, serving, isTroubled }) =>
-    isTroubled && serving < workingAtBaseline(id, baseline) && !isMoved(id) ? withoutKind(id) : [],
-  )
-  return lacking.length > 0
-    ? [`${sayNames(lacking)} has lost pods meanwhile, although this drain has moved none of them`]
-    : []
 }

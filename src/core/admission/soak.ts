@@ -10,8 +10,6 @@ import { outsideWindows } from './window.ts'
 export interface SoakReport {
   readonly brokenNodes: readonly string[]
   readonly harmed: readonly Harm[]
-  /** Set if a crash loop is an outage, so that the soak fails now. */
-  readonly crashing?: string
   readonly hasPods: boolean
   readonly observed: Observed
   readonly restarts?: string | undefined
@@ -41,7 +39,7 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = (facts, intent) => {
   const { soak } = state
   if (soak === null) return YES
   const stage = sayStage(state, soak.pool)
-  if (soak.failure !== null) return { kind: 'stop', by: 'soak', why: `${stage} failed in its soak: ${soak.failure}` }
+  if (soak.failure !== null) return { kind: 'stop', by: 'soak', why: saySoakFailure(state, soak.pool, soak.failure) }
   const unknownMs = (soak.checkedAtMs ?? nowMs) - (soak.unknownSinceMs ?? nowMs)
   if (unknownMs >= LONGEST_GATE_HOLD_HOURS * 3_600_000) {
     const why = `the soak of ${stage} had no clear result for ${LONGEST_GATE_HOLD_HOURS} h: ${sayReasons(soak.unknown, 3)}`
@@ -62,6 +60,10 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = (facts, intent) => {
   return { kind: 'hold', by: 'soak', why: `${stage} soaks`, untilMs: (soak.checkedAtMs ?? nowMs) + soak.leftMs }
 }
 
+export function saySoakFailure(state: SteeringState, pool: string, why: string): string {
+  return `${sayStage(state, pool)} failed in its soak: ${why}`
+}
+
 /** Only the time between two checks with a clear result counts. So a soak never passes unobserved. */
 export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limits: SoakLimits): Soak {
   const recovering = gates.filter(({ verdict, mayRecover }) => verdict === 'fail' && mayRecover)
@@ -80,7 +82,7 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
   const overdue = harmed
     .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
     .map(({ why }) => `for more than ${limits.recoverySeconds} s (workloads.timeout), ${why}`)
-  const failures = [...(seen?.brokenNodes ?? []), ...(seen?.crashing ? [seen.crashing] : overdue), ...gatesWith('fail')]
+  const failures = [...(seen?.brokenNodes ?? []), ...overdue, ...gatesWith('fail')]
   const isCalm = unknown.length + harmed.length + failures.length === 0
   const donors = donorsAfter(soak, seen, isCalm)
   const observed = (seen?.observed?.pods ?? -1) >= (soak.observed?.pods ?? 0) ? seen?.observed : soak.observed

@@ -23,6 +23,8 @@ export interface Aftermath {
   readonly earlierOutages?: readonly WorkloadId[] | undefined
   /** The nodes with the taint `noderoll.io/avoid`. */
   readonly avoidedNodes?: readonly string[]
+  /** After a stop for workloads: the Ready pods that stay on the changed nodes, or on the new nodes of a drain. */
+  readonly podsOnSuspectNodes?: readonly string[]
   /** The steps that bring back the pods which are still broken. */
   readonly remedies?: readonly Remedy[]
 }

@@ -36,6 +36,9 @@ export interface StoredDrain extends NodeDrain {
   readonly tested?: readonly string[] | undefined
   /** The workloads that have crashed on a new node during the soak. A deploy would remove that evidence. */
   readonly crashed?: readonly WorkloadId[] | undefined
+  /** When the soak began, by the clock of the API server, and the workloads that have gone down since. */
+  readonly soakAtMs?: number | undefined
+  readonly wereDown?: readonly WorkloadId[] | undefined
   /** The jobs that have failed there, and those that have succeeded. Their pods may be gone by the end. */
   readonly failedJobs?: readonly string[] | undefined
   readonly succeededJobs?: readonly string[] | undefined

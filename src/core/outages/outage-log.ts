@@ -17,6 +17,8 @@ export interface DownSpan {
   readonly isOpen: boolean
   /** True if the watch has begun during it, so that the workload may never have run. */
   readonly wasFound: boolean
+  /** The node of its last serving pod. */
+  readonly node?: string | undefined
   /** During this time, it looked like a scaling to 0. */
   readonly doubted?: { readonly fromMs: number; readonly toMs: number }
 }
@@ -33,7 +35,9 @@ interface State {
   /** Its pods that are not ending. */
   wanted: number
   present: number
-  down?: Pick<DownSpan, 'fromMs' | 'wasFound' | 'doubted'> | undefined
+  down?: Pick<DownSpan, 'fromMs' | 'wasFound' | 'node' | 'doubted'> | undefined
+  /** True from an eviction until its controller has created a pod. */
+  isOwed?: boolean
   /** Since when its controller may want no pod, as after scaling to 0, and since when it has none. */
   unwantedAtMs?: number | undefined
   emptyAtMs?: number | undefined
@@ -76,14 +80,16 @@ export class OutageLog {
         state.unwantedAtMs !== undefined && atMs - (state.emptyAtMs ?? atMs) > OPERATOR_SECONDS * 1000
       if (wasScaledAway) this.#end(id, state, atMs)
       // An operator may not want its evicted pod again.
-      const isOwed = !isOfOperator(id) && [before, after].some((pod) => pod?.isEvicted || pod?.stop)
-      const isWanted = state.wanted > 0 || isOwed
+      if (!isOfOperator(id) && isTaken(after) && !(before?.terminating && isTaken(before))) state.isOwed = true
+      else if (before === undefined && after?.terminating === false) state.isOwed = false
+      const isWanted = state.wanted > 0 || state.isOwed
       if (isWanted && state.down && state.unwantedAtMs !== undefined)
         state.down = { ...state.down, doubted: { fromMs: state.unwantedAtMs, toMs: atMs } }
       state.unwantedAtMs = isWanted ? undefined : (state.unwantedAtMs ?? atMs)
       state.emptyAtMs = state.present > 0 ? undefined : (state.emptyAtMs ?? atMs)
       if (state.serving > 0) this.#end(id, state, atMs)
-      else if (before && isServing(before)) state.down ??= { fromMs: atMs, wasFound: false }
+      else if (before && isServing(before))
+        state.down ??= { fromMs: atMs, wasFound: false, node: before.nodeName ?? undefined }
     }
   }
 
@@ -109,6 +115,10 @@ export class OutageLog {
     if (span !== null) this.#ended.push({ ...span, isOpen: false })
     if (this.#ended.length > MOST_SPANS) this.#sinceMs = Math.max(this.#sinceMs ?? 0, this.#ended.shift()?.toMs ?? 0)
   }
+}
+
+function isTaken(pod: PodRecord | undefined): boolean {
+  return pod?.isEvicted === true || pod?.stop !== undefined
 }
 
 function spanOf(id: WorkloadId, { down, unwantedAtMs }: State, nowMs: number): DownSpan | null {

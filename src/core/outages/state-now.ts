@@ -4,11 +4,14 @@ import { union } from '../model/change.ts'
 import type { PooledMachine } from '../model/member.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { PodRecord } from '../model/pods.ts'
+import { podName } from '../model/pods.ts'
+import type { Terms } from '../model/terms.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { bounded } from '../text/lists.ts'
 import { isPlaceholder, isServing } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
-import { isDaemonSet, isFinished, isOfOperator, partsOf } from '../workloads/workload.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { byWorkload, isDaemonSet, isFinished, isOfOperator, partsOf, workloadOf } from '../workloads/workload.ts'
 
 /** The cluster at one moment. */
 export interface Census {
@@ -53,9 +56,32 @@ export function stateNow(all: readonly WorkloadId[], isNew: (id: WorkloadId) => 
   }
 }
 
+/** What can make an outage no reason to deny a success. */
+export interface Excuses extends Pick<Terms, 'nodesReturn' | 'mayAwaitNode'> {
+  readonly pods: PodLookup
+  isAccepted(id: WorkloadId): boolean
+}
+
+/** Returns the workloads that are `down`, although nobody has accepted that, and no plan has named them as waiting. */
+export function unexcused(down: readonly WorkloadId[], excuses: Excuses): WorkloadId[] {
+  const { pods, nodesReturn, mayAwaitNode, isAccepted } = excuses
+  const hasNoNode = (pod: PodRecord): boolean => pod.nodeName === null || pod.terminating || isFinished(pod)
+  const awaitsItsNode = (id: WorkloadId): boolean => !nodesReturn && mayAwaitNode(id) && pods.of(id).every(hasNoNode)
+  return down.filter((id) => !isAccepted(id) && !awaitsItsNode(id))
+}
+
 /** A pod stays Ready, and in its Service, even if its node cannot reach the others. */
 export function doubtedAmong(nodes: readonly NodeRecord[], pods: PodLookup): string[] {
   return nodes
     .filter(({ name, ready, marks }) => marks.failure && ready === 'ready' && pods.on(name).some(isServing))
     .map(({ name }) => name)
+}
+
+/** Returns the Ready pods of applications on these nodes. Those that have no replica elsewhere come first. */
+export function podsOnChanged(nodes: Iterable<string>, pods: PodLookup): string[] {
+  const own = [...nodes].flatMap((node) => pods.on(node)).filter((pod) => isServing(pod) && !belongsToNode(pod))
+  const counts = byWorkload(own)
+  const elsewhere = new Map([...counts].map(([id, { length }]) => [id, pods.of(id).filter(isServing).length - length]))
+  const rankOf = (pod: PodRecord): number => elsewhere.get(workloadOf(pod) ?? '') ?? 0
+  return own.sort((a, b) => rankOf(a) - rankOf(b) || podName(a).localeCompare(podName(b))).map(podName)
 }

@@ -1,5 +1,6 @@
 import type { WorkflowCall } from '../findings/reader.ts'
 import { type Remedy, risky } from '../findings/remedy.ts'
+import type { Change } from '../model/change.ts'
 
 export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { undo: true } }
 
@@ -18,4 +19,9 @@ export function acceptRemedy(cluster: string, id: string): Remedy {
     workflow: { type: 'acceptFailure', fields: { id, by: 'NAME', reason: 'TEXT' } },
     risk: 'it stays broken, and can spread',
   })
+}
+
+/** The account of a drain has its own. */
+export function needsNoWayBack({ isUndone, kind }: Change): boolean {
+  return isUndone || kind === 'drain'
 }

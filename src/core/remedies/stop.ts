@@ -76,6 +76,7 @@ export function stopOf(ended: Ended): Stop {
   const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
   const more = further.length > 0 ? [`And ${counted(further.length, 'more failure')}.`] : []
   const before = applications?.downBefore?.map(withoutKind) ?? []
+  const suspects = applications?.podsOnSuspectNodes ?? []
   // A stored account lacks most outages.
   const outages = applications && age === undefined ? outageLines(applications) : []
   return {
@@ -87,6 +88,7 @@ export function stopOf(ended: Ended): Stop {
     ].filter(({ lines }) => lines.length > 0),
     details: [
       ...further,
+      ...(suspects.length > 0 ? [`Still on ${wordsFor(ended).changed} nodes: ${sayNames(suspects, 5)}.`] : []),
       ...(before.length > 0 ? [`Down, but not since this ${wordsFor(ended).change}: ${sayNames(before)}.`] : []),
       ...union(causes.flatMap(({ state }) => (state && isStateDetail && !ended.drain ? `State: ${state}.` : []))),
       ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),

@@ -9,8 +9,7 @@ import { awaitsUnseal, type PodRecord, RESTARTED_AT } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { withoutKind } from '../model/workload-state.ts'
-import { UNDO } from '../remedies/for-changes.ts'
-import { wordsFor } from '../text/job-words.ts'
+import { needsNoWayBack, UNDO } from '../remedies/for-changes.ts'
 import { MOST_NAMES, sayNames } from '../text/lists.ts'
 import { onlyOthersRun } from '../workloads/blame.ts'
 import type { Judged } from '../workloads/judgement.ts'
@@ -95,7 +94,7 @@ function beforeItsUpdate({ id, workload, pods, available, around }: Judged): Rem
   const command = ['kubectl', 'rollout', 'undo', `${kind.toLowerCase()}/${name}`, '-n', namespace]
   // A StatefulSet in order waits for its broken pod, also after the rollback.
   const further = workload.isOrdered && { further: [toEnd(failing)] }
-  const text = `roll back the update of ${withoutKind(id)}, whose old version works on ${wordsFor(around).changed} nodes`
+  const text = `roll back the update of ${withoutKind(id)}, whose old version works on ${around.words.changed} nodes`
   return [{ kind: 'repair', text, command, ...further }]
 }
 
@@ -123,7 +122,7 @@ function toUnchanged(firsts: readonly PodRecord[], { open, around, fates }: Left
   const hasMore = fates.filter(({ pod }) => pods.map(workloadOf).includes(workloadOf(pod))).length > pods.length
   const next = hasMore ? '. Only if a new pod runs, move the next failing pod in the same way' : ''
   const changed = open.filter((name) => around.changed.has(name))
-  return byHand(`bring ${sayWorkloads(pods)} back on ${wordsFor(around).unchanged} nodes${next}`, changed, pods)
+  return byHand(`bring ${sayWorkloads(pods)} back on ${around.words.unchanged} nodes${next}`, changed, pods)
 }
 
 /** Only a pod on a changed node can show a repair. */
@@ -176,7 +175,7 @@ function whileStarting({ fates, judged, around }: LeftBroken): Remedy[] {
   if (slow.length === 0) return []
   const movable = podsWith(fates, 'slow')
   const wait = `wait for ${sayWorkloads(slow)}, if the log and the events show that it is still starting`
-  const move = `move ${sayWorkloads(movable)} to ${wordsFor(around).anUnchanged} node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
+  const move = `move ${sayWorkloads(movable)} to ${around.words.anUnchanged} node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
   return [{ kind: 'wait', text: wait }, ...(movable.length > 0 ? [{ kind: 'repair', text: move } as const] : [])]
 }
 
@@ -186,11 +185,6 @@ function takeBack(staying: readonly PodFate[], left: LeftBroken): Remedy[] {
   const why = union(staying.flatMap(({ fate }) => WHY_IT_STAYS[fate] ?? [])).join('; ')
   const nodes = union(pods.flatMap(({ nodeName }) => nodeName ?? []))
   return [wayBack(`if the change has broken ${sayWorkloads(pods)} (${why})`, nodes, left)]
-}
-
-/** The account of a drain has its own. */
-function needsNoWayBack({ isUndone, kind }: Change): boolean {
-  return isUndone || kind === 'drain'
 }
 
 function wayBack(when: string, nodes: readonly string[], { changes }: LeftBroken): Remedy {

@@ -10,6 +10,8 @@ const OF_MACHINES = {
   back: 'back',
   outOfDate: 'out of date',
   unavailable: 'unavailable',
+  /** True if a stop says in a line of its own what else may be the cause. */
+  saysDoubtApart: false,
 }
 
 export type JobWords = typeof OF_MACHINES
@@ -24,6 +26,7 @@ const OF_DRAIN: JobWords = {
   back: 'uncordoned',
   outOfDate: 'not drained',
   unavailable: 'cordoned',
+  saysDoubtApart: true,
 }
 
 /** `drain` is set for a job that only drains nodes. */

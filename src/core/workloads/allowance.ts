@@ -1,6 +1,5 @@
 // What a judged workload means for the next node.
 
-import { isMaintenance } from '../model/node-drain.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { Disturbed } from '../model/workload-state.ts'
 import type { Gap } from './causes.ts'
@@ -25,6 +24,8 @@ export interface Demand {
   readonly hasWaited: boolean
   /** True if a proven change has a free slot beside nodes in progress. */
   readonly fillsSlot: boolean
+  /** True if all nodes are cordoned already, and only the pace guards each eviction. */
+  readonly goesTogether?: boolean
 }
 
 /** Returns the gaps that use up the limit. A loss that the change has not caused gets `workloads.timeout` to heal. */
@@ -46,7 +47,7 @@ export function gapsInLimit(count: Count, unproven: readonly PodRecord[] = []): 
 
 /** A drained node does not return, so no wait brings this pod back. */
 function awaitsUncordon({ cause, pod }: Gap, { around }: Count): boolean {
-  return isMaintenance(around.drain) && cause === 'needsNode' && !pod?.nodeName
+  return !around.nodesReturn && cause === 'needsNode' && !pod?.nodeName
 }
 
 /** Returns the losses on unchanged nodes, if the limit allows one more eviction beside them. They hold up no node. */
@@ -78,8 +79,7 @@ export function undecidedPods(count: Count): PodRecord[] {
 export function maySpare(count: Count, demand: Demand, guards: Guards): boolean {
   const isOnNode = ({ nodeName }: PodRecord): boolean => nodeName === demand.node
   if (!demand.hasWaited && undecidedPods(count).some(isOnNode)) return false
-  // All nodes of a maintenance are cordoned already, and the pace guards each eviction.
-  if (isMaintenance(count.around.drain) && demand.away.length + demand.ahead.size > 0) return true
+  if (demand.goesTogether && demand.away.length + demand.ahead.size > 0) return true
   if (takesLastOfDaemonSet(count, demand)) return false
 
   const limit = limitOf(count.pods, guards)

@@ -1,4 +1,3 @@
-import { mayAwaitItsNode } from '../model/node-drain.ts'
 import type { PodRecord } from '../model/pods.ts'
 import { blamedAmong, type Evidence, isSuccessor, runsAmong } from './blame.ts'
 import { isPlaceholder, isStarting, isUnschedulable, OPERATOR_SECONDS } from './pod-health.ts'
@@ -67,7 +66,7 @@ function causeOfPending(pod: PodRecord, ahead: number, facts: Evidence): Cause {
   const [had, { inProgress, lostNodes }] = [facts.had ?? 0, facts.around]
   if (isPlaceholder(pod)) return 'optional'
   if (ahead >= had) return 'scaled'
-  if (inProgress.size > 0 && mayAwaitItsNode(facts.id, facts.around.drain)) return 'needsNode'
+  if (inProgress.size > 0 && facts.around.mayAwaitNode(facts.id)) return 'needsNode'
   // Nothing shows which pods a lost node had. It may have had half of a workload, and the room for one evicted pod.
   const owed = owedPods(ahead, facts)
   const keepsHalf = ahead >= had / 2

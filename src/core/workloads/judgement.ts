@@ -2,13 +2,12 @@
 
 import type { OtherCause } from '../model/other-cause.ts'
 import { podName } from '../model/pods.ts'
-import { wordsFor } from '../text/job-words.ts'
 import { bounded, sayReasons } from '../text/lists.ts'
 import { isSoundRestart, onlyOthersRun } from './blame.ts'
 import type { Cause, Gap } from './causes.ts'
 import type { Count } from './count.ts'
 import { type Guards, limitOf } from './limit.ts'
-import { isStarting } from './pod-health.ts'
+import { isPlaceholder, isStarting } from './pod-health.ts'
 import { isOnChanged, isOnDeadNode, isOnUnchanged } from './surroundings.ts'
 import { isOfOperator, isReplacedAtOnce, podsAtOnce, sayUnready } from './workload.ts'
 
@@ -69,7 +68,7 @@ const TABLE: readonly Row[] = [
     verdict: 'tolerated',
     fits: (count) => has(count, 'foreign'),
     remark: ({ around }) => ({
-      text: `This loss is within its limit, and noderoll cannot tell whether the ${wordsFor(around).change} is the cause`,
+      text: `This loss is within its limit, and noderoll cannot tell whether the ${around.words.change} is the cause`,
     }),
   },
   {
@@ -107,6 +106,12 @@ export function has(count: Count, ...causes: readonly Cause[]): boolean {
   return gapsWith(count, ...causes).length > 0
 }
 
+/** True if no pod of a workload that has run is available, unless it only waits for a node in progress. */
+export function isDown(count: Count): boolean {
+  const isLost = has(count, 'blamed', 'foreign', 'deadNode') || (has(count, 'starting') && count.had !== null)
+  return count.ready === 0 && isLost && !count.pods.some(isPlaceholder)
+}
+
 export function failsOnChanged(count: Count): boolean {
   return gapsWith(count, 'blamed').some(({ pod }) => count.around.changed.has(pod?.nodeName ?? ''))
 }
@@ -121,19 +126,19 @@ function isOutage(count: Count, guards: Guards): boolean {
   const lost = (haveManyDied ? gapsWith(count, 'foreign', 'deadNode') : gapsWith(count, 'foreign')).length
   if (!past.hasBaseline || had === null || lost === 0) return false
 
-  const isDown = ready === 0 && !has(count, 'starting', 'needsNode')
+  const staysDown = ready === 0 && !has(count, 'starting', 'needsNode')
   const allowed = Math.max(
     limitOf(pods, guards).atOnce(expected),
     podsAtOnce(expected, guards.workloads.maxUnavailable),
   )
-  return isDown || lost > allowed
+  return staysDown || lost > allowed
 }
 
 function sayOtherCause(count: Count): Remark | false {
   const { workload, available, past, around } = count
   const failingNew = gapsWith(count, 'blamed').flatMap(({ pod }) => (pod && onlyOthersRun(available, pod) ? pod : []))
   if (failingNew.some((pod) => isOnChanged(pod, around) && isSoundRestart(pod, count))) {
-    const text = `After a restart, its new pods fail only on ${wordsFor(around).changed} nodes; check those nodes, and its image and settings`
+    const text = `After a restart, its new pods fail only on ${around.words.changed} nodes; check those nodes, and its image and settings`
     return { text, cause: 'restarted' }
   }
   const isUpdated = past.evicted !== undefined && past.evicted.revision !== workload.revision
@@ -142,9 +147,8 @@ function sayOtherCause(count: Count): Remark | false {
   return failsOnUnchanged && failsElsewhere(count, `It also fails on unchanged nodes. ${ANY_CAUSE}`)
 }
 
-/** The stop of a drain says it in a line of its own. */
 function failsElsewhere({ around }: Count, text: string): Remark {
-  return { text: around.drain ? '' : text, cause: 'failsElsewhere' }
+  return { text: around.words.saysDoubtApart ? '' : text, cause: 'failsElsewhere' }
 }
 
 function sayOptional({ id }: Count): string {

@@ -35,8 +35,6 @@ export interface Standard extends Timing {
 
 /** The runs of a crash loop differ in length. A run that is this much longer than the last one has ended the loop. */
 export const LONGER_RUN = 1.5
-/** A drain stops once a moved workload has been down with a fault for this share of `workloads.timeout`. */
-export const PATIENCE_OF_MOVE = 0.3
 /** The mean of a kubelet's first five pauses between restarts, which double from 10 s. */
 const SECONDS_PER_CRASH = 60
 /** The time for an operator to create a pod. The same drain may have evicted it, and it must become the leader again. */
@@ -46,6 +44,11 @@ export const ROUNDING_SECONDS = 1
 
 export function timingOf({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): Timing {
   return { timeoutSeconds, startSeconds: timeoutSeconds / 2, proofSeconds: timeoutSeconds / 20 }
+}
+
+/** A job stops once a workload has been down with a fault for so long. */
+export function patienceSeconds({ timeoutSeconds }: Timing): number {
+  return 0.3 * timeoutSeconds
 }
 
 export function healthOf(pod: PodRecord, standard: Standard): Health {

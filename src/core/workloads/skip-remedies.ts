@@ -1,7 +1,6 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.ts'
 import { type Remedy, risky } from '../findings/remedy.ts'
 import { asSpecSelector, isSealed } from '../model/pods.ts'
-import { wordsFor } from '../text/job-words.ts'
 import { sayNames } from '../text/lists.ts'
 import type { Count } from './count.ts'
 import { isPrimary } from './primaries.ts'
@@ -12,7 +11,7 @@ const MOST_SKIPPED = 5
 /** If many workloads fail together, to skip them is no way out. */
 export function skipRemedies(
   harmed: readonly Count[],
-  purpose = `if the ${wordsFor(harmed[0]?.around).change} is not the cause`,
+  purpose = `if the ${harmed[0]?.around.words.change} is not the cause`,
 ): Remedy[] {
   if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
   // Without its pace, a drain would evict a primary whose replica is down, or seal the other pods too.

@@ -4,7 +4,6 @@ import type { Baseline } from '../model/baseline.ts'
 import type { Change } from '../model/change.ts'
 import { keyOf } from '../model/machine-key.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
-import { wordsFor } from '../text/job-words.ts'
 import { sayNames } from '../text/lists.ts'
 import { sayTimeSpan } from '../time/time-span.ts'
 import { longestLoopSeconds, watchSecondsAfter } from './pod-health.ts'
@@ -63,7 +62,7 @@ export function sayRestarts(pods: readonly PodRecord[], around: Surroundings): s
     const { count, ranSeconds, reason = 'ended' } = pod.crash
     return `${podName(pod)} on ${pod.nodeName} (${count} restarts; last run: ${reason} after ${sayTimeSpan(ranSeconds)})`
   })
-  const text = `pods have restarted repeatedly on ${wordsFor(around).changed} nodes: ${sayNames(named, 3)}`
+  const text = `pods have restarted repeatedly on ${around.words.changed} nodes: ${sayNames(named, 3)}`
   return named.length === 0 ? [] : [`${text}. Check them with kubectl logs --previous`]
 }
 

@@ -2,17 +2,15 @@
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.ts'
 import type { LostPods } from '../model/lost-pods.ts'
-import { isMaintenance, isMove } from '../model/node-drain.ts'
 import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.ts'
 import type { Harm } from '../model/steering-state.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
-import { wordsFor } from '../text/job-words.ts'
 import { sayTimeSpan } from '../time/time-span.ts'
 import { bearableGaps, gapsInLimit, hasRecovered, undecidedPods } from './allowance.ts'
 import type { Gap } from './causes.ts'
 import type { ChangedNode } from './changed-nodes.ts'
 import { hadOf, isDownSinceBaseline } from './count.ts'
-import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.ts'
+import { failsOnChanged, gapsWith, has, isDown, type Judged, sayLack } from './judgement.ts'
 import { limitOf } from './limit.ts'
 import {
   hasSurvivedStart,
@@ -86,13 +84,13 @@ const SILENT_KUBELET_SECONDS = 75
 /** The change of a control node can cut the kubelets off. Their Nodes and pods look Ready until Kubernetes notices. */
 export function lastProofSeconds(
   changed: readonly ChangedNode[],
-  around: Timing & Pick<Surroundings, 'drain'>,
-  moved: readonly PodRecord[] = [],
+  around: Timing & Pick<Surroundings, 'nodesReturn'>,
+  moved?: readonly PodRecord[],
 ): number {
-  const { proofSeconds, timeoutSeconds, drain } = around
-  // The time for which the pods of a maintenance have been Ready counts, because nothing else has changed.
-  const readySeconds = Math.min(...moved.flatMap((pod) => (pod.ready ? (pod.readySeconds ?? 0) : [])))
-  if (drain) return isMove(drain) ? proofSeconds : Math.max(proofSeconds / 6, proofSeconds - readySeconds)
+  const { proofSeconds, timeoutSeconds, nodesReturn } = around
+  // The time for which the moved pods have been Ready counts, if nothing else has changed.
+  const readySeconds = moved ? Math.min(...moved.flatMap((pod) => (pod.ready ? (pod.readySeconds ?? 0) : []))) : 0
+  if (!nodesReturn) return Math.max(proofSeconds / 6, proofSeconds - readySeconds)
   const last = changed.at(-1)?.member
   const endsWithControlNode = last !== undefined && (last.type !== 'worker' || last.node?.controlPlane === true)
   return Math.max(proofSeconds, endsWithControlNode ? Math.min(SILENT_KUBELET_SECONDS, timeoutSeconds) : 0)
@@ -114,10 +112,8 @@ export function waitedFor(id: WorkloadId, { clocks }: Wait, nowSeconds: number, 
 export function afterWaiting(before: Wait, seen: Look): { readonly wait: Wait; readonly outcome: Outcome } {
   const look = { ...seen, judged: seen.judged.filter((one) => !failsInPlace(one, seen.occasion)) }
   const { occasion, judged } = look
-  const isHurried = occasion.kind !== 'beforeNode' && judged.some(isDownForNode)
-  // No node returns at the end of a maintenance, so it keeps its watch. A workload with a sound pod lacks no server.
-  const keepsWatch = occasion.kind === 'atEnd' && isMaintenance(look.around.drain)
-  const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)) || (keepsWatch && hasSteadyPod(one)))
+  const isHurried = occasion.kind !== 'beforeNode' && look.around.nodesReturn && judged.some(isDownForNode)
+  const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)))
   const harmed = counted.filter(({ verdict }) => verdict === 'harmed')
   const awaited = judged.filter((one) => before.awaited.includes(one.id) || startsInLastProof(one, before, look))
   const lagging = laggingAmong(awaited, look).filter((one) => counted.includes(one) && !harmed.includes(one))
@@ -130,9 +126,9 @@ export function afterWaiting(before: Wait, seen: Look): { readonly wait: Wait; r
   if (overdue.length > 0) return { wait: before, outcome: { kind: 'fails', harmed: overdue } }
 
   const open = [...harmed, ...lagging.filter(({ around }) => !isLate(around))]
-  if (isHurried && !keepsWatch && open.length === 0) return { wait: before, outcome: { kind: 'hurries' } }
+  if (isHurried && open.length === 0) return { wait: before, outcome: { kind: 'hurries' } }
 
-  const wait = nextWait(before, keepsWatch ? { ...look, judged: counted } : look, awaited, open)
+  const wait = nextWait(before, look, awaited, open)
   const why = open.length > 0 ? open.map(sayOpen) : openProofs(wait, look)
   return { wait, outcome: why.length > 0 ? { kind: 'waits', why } : { kind: 'passes' } }
 }
@@ -191,7 +187,10 @@ export function lostPodsAmong(judged: readonly Judged[]): LostPods[] {
   return judged.flatMap((one) => {
     const { id: workload, ready, wanted, had, around } = one
     const isLost = ({ cause, pod }: Gap): boolean =>
-      cause !== 'scaled' && (cause !== 'starting' || isLate(around)) && !(pod && isPlaceholder(pod))
+      cause !== 'scaled' &&
+      cause !== 'optional' &&
+      (cause !== 'starting' || isLate(around)) &&
+      !(pod && isPlaceholder(pod))
     const lost = had === null ? 0 : Math.min(one.gaps.filter(isLost).length, wanted - ready)
     return lost > 0 ? { workload, lost, ready, wanted } : []
   })
@@ -215,7 +214,7 @@ function laggingAmong(awaited: readonly Judged[], { occasion, judged }: Look): J
     case 'beforeChange':
       return awaited.filter((one) => has(one, 'starting') && !hasRecovered(one))
     case 'atEnd':
-      return awaited.filter((one) => has(one, 'starting') && one.had !== null)
+      return judged.filter((one) => isDown(one) || (awaited.includes(one) && has(one, 'starting') && one.had !== null))
   }
 }
 
@@ -296,17 +295,13 @@ function failsInPlace({ id, ready, gaps }: Judged, occasion: Occasion): boolean 
   return occasion.kind === 'beforeDeletion' && occasion.tied.includes(id) && ready === 0 && gaps.every(isInPlace)
 }
 
-function hasSteadyPod({ available, around }: Judged): boolean {
-  return available.some((pod) => isAtLeast('steady', pod, around))
-}
-
 function isDownForNode(judged: Judged): boolean {
   return judged.ready === 0 && has(judged, 'needsNode') && !has(judged, 'starting', 'blamed') && !isDaemonSet(judged.id)
 }
 
 function sayOpen(judged: Judged): string {
   if (judged.gaps.length === 0 && hasOnlyJustStarted(judged))
-    return `${judged.id} must keep running on a ${wordsFor(judged.around).changed} node`
+    return `${judged.id} must keep running on a ${judged.around.words.changed} node`
   return judged.gaps.length > 0 ? judged.why : sayLack(judged, [...gapsInLimit(judged), ...judged.oldGaps])
 }
 

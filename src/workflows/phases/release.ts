@@ -47,13 +47,12 @@ export async function releaseAfterStoring(rollout: Rollout): Promise<RolloutResu
 }
 
 /** A rollout that has had no failure is done only if the verdict after its cleanup says so. */
-function judged(ending: Ending, { verdict }: Concluded, { cluster }: Rollout): Ending {
+function judged(ending: Ending, { verdict, unexcused = [] }: Concluded, { cluster }: Rollout): Ending {
   if (ending.kind !== 'done' || verdict === undefined || verdict.isDone) return ending
   const message = verdict.lacks.join('; ')
-  return {
-    kind: 'failed',
-    failures: [{ node: cluster, step: 'verify', type: 'VerifyFailed', message, outcome: 'stopped' }],
-  }
+  const [step, type] =
+    unexcused.length > 0 ? (['recovery', 'WorkloadsUnhealthy'] as const) : (['verify', 'VerifyFailed'] as const)
+  return { kind: 'failed', failures: [{ node: cluster, step, type, message, outcome: 'stopped' }] }
 }
 
 /** The final cleanup: uncordons the healthy nodes and releases the Lease. A cancellation does not interrupt it. */

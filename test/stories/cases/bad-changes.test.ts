@@ -60,8 +60,8 @@ it('blames the change if its crashing pods block the next drain, and the undo wo
     runs: [{}, { follows: 'undo' }],
   })
 
-  expect(end).toMatchObject({ type: UNHEALTHY, said: saying(/could not drain w-2, because its pods fail on changed/) })
-  expect(end?.said).not.toContain('workloads.skip')
+  expect(end).toMatchObject({ type: UNHEALTHY, said: saying(/default\/web crashed on w-1/) })
+  expect(end?.account?.advice?.kind).toBe('undo')
   expect(undo).toMatchObject({ type: 'done', changed: [], ready: { web: 4 } })
 })
 

@@ -163,7 +163,7 @@ describe('the pods of a drained node', () => {
     expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], places: { local: ['w-1'] } })
   })
 
-  it('names a client that fails without a tied server, and ends', async () => {
+  it('stops, and brings a tied server back, if a client fails without it', async () => {
     const [end] = await playDrains({
       apps: [
         { ...WEB, uses: { app: 'db', symptom: 'crash' } },
@@ -172,9 +172,9 @@ describe('the pods of a drained node', () => {
       steps: [W1],
     })
 
-    expect(end).toMatchObject({ type: 'done', result: { drain: { waiting: ['StatefulSet default/db'] } } })
-    expect(end.result?.lostPods).toContainEqual(expect.objectContaining({ workload: 'Deployment default/web' }))
-    expect(end.seconds).toBeLessThan(180)
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], places: { db: ['w-1'] } })
+    expect(end.said).toMatch(/"app":"web"\}\} to workloads.skip/)
+    expect(end.downSeconds.db).toBeLessThan(300)
   })
 
   it.each(['w-1', 'w-2'])(
@@ -201,7 +201,7 @@ describe('the pods of a drained node', () => {
     expect(end).toMatchObject({ verdict: 'stop before a loss', cordoned: [], fewest: { lost: 1 } })
   })
 
-  it('only warns of an app that fails on another node', async () => {
+  it('stop the drain if an app goes down on another node', async () => {
     const [end] = await playDrains({
       apps: [
         { ...WEB, start: 40 },
@@ -211,7 +211,7 @@ describe('the pods of a drained node', () => {
       steps: [W1],
     })
 
-    expect(end).toMatchObject({ type: 'done', said: saying(/default\/other has lost pods meanwhile/) })
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', said: saying(/Down now: default\/other/) })
   })
 })
 

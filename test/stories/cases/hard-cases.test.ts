@@ -135,7 +135,7 @@ it('finishes a repaired change that had blocked a drain, beside the bad deploy o
     runs: [{}, { first: 'repair' }],
   })
 
-  expect(ends).toMatchObject([{ said: expect.stringContaining('could not drain w-2') }, { type: 'done' }])
+  expect(ends).toMatchObject([{ said: expect.stringContaining('default/api crashed on w-1') }, { type: 'done' }])
 })
 
 it('drains a Deployment with a budget while it has two ReplicaSets', async () => {

@@ -80,13 +80,13 @@ describe('a pod that fails on a changed node', () => {
     expect(end?.ready.app).toBeGreaterThan(0)
   })
 
-  it('moves back after its own whole time, if another app has stopped the rollout early', async () => {
+  it('moves back once it counts as failing, if another app has stopped the rollout early', async () => {
     const apps = [app, { name: 'hanging', on: ['w-2'], prefers: 'w-1' }, other]
     const life = [{ what: 'broken place', app: 'hanging', on: 'w-1' }] as const
     const [end] = await play({ spec: EVICTS_FIRST, apps, bad, life })
 
     expect(end?.ready).toMatchObject({ app: 1, hanging: 1 })
-    expect(end?.downSeconds.hanging).toBeGreaterThan(600)
+    expect(end?.downSeconds.hanging).toBeGreaterThan(300)
     expect(end?.downSeconds.app).toBeLessThan(450)
   })
 
@@ -176,11 +176,11 @@ describe('the wait for a workload', () => {
   it.each<[string, App]>([
     ['is within its limit', { ...other, name: 'app' }],
     ['cannot move', { ...app, pinnedTo: 'w-2' }],
-  ])('takes its whole time if the crashing workload %s', async (_, one) => {
+  ])('ends before its time limit if the crashing workload %s', async (_, one) => {
     const [end] = await play({ bad, apps: [one, other] })
 
     expect(end?.type).toBe('WorkloadsUnhealthy')
-    expect(end?.seconds).toBeGreaterThan(600)
+    expect(end?.seconds).toBeLessThan(600)
   })
 
   it('causes one notification after a minute of an outage, even while a machine restarts', async () => {

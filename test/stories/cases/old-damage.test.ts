@@ -28,15 +28,16 @@ it('passes a soak although the replica on the canary was broken before', async (
   expect(ends).toMatchObject([{ type: 'done', stopped: ALL, ready: { db: 2 } }])
 })
 
-it('continues three weeks after a trial, although an application now crashes on each node', async () => {
+it('changes all nodes three weeks after a trial, but is not done until the outage of an application is accepted', async () => {
   const pause = 21 * 86_400
-  const [, end] = await play({
+  const [, end, accepted] = await play({
     apps: [{ name: 'web', prefers: 'w-1' }],
     life: [{ what: 'outage', symptom: 'crash', after: 'run 1 ends', at: pause - 600 }],
-    runs: [{ spec: { limit: 1 } }, { onlyAfter: 'done', pause }],
+    runs: [{ spec: { limit: 1 } }, { onlyAfter: 'done', pause }, { follows: 'accept' }],
   })
 
-  expect(end).toMatchObject({ type: 'done', changed: ALL, said: saying(/web has 0 of 1 pods Ready/) })
+  expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', changed: ALL, said: saying(/Down now: default\/web/) })
+  expect(accepted?.type).toBe('done')
 })
 
 it('stops if a workload with an old broken pod grows, and its new pods crash on a changed node', async () => {

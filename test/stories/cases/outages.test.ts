@@ -46,7 +46,8 @@ it('finishes beside outages that overlap for longer than the time limit', async 
       { what: 'outage', app: 'a', after: 'w-1 returns', lasts: 390 },
       { what: 'outage', app: 'b', after: 'w-1 returns', at: 330, lasts: 390 },
     ],
-    spec: { limit: 1 },
+    // Without a way back, each outage gets the whole time.
+    spec: { limit: 1, workloads: { moveBack: false } },
   })
 
   expect(end).toMatchObject({ type: 'done', fewest: { a: 0, b: 0 }, ready: { a: 1, b: 1 } })

@@ -38,7 +38,7 @@ it.each<[string, Story]>([
 ])('does not suspect a lock if the program %s', async (_, story) => {
   const [end] = await play({ ...story, nodes: 2, spec: { drain: { startFirst: ALL } } })
 
-  expect(end?.said).toContain('could not drain')
+  expect(end?.said).toContain('Its old pod keeps running')
   expect(end?.said).not.toMatch(RECREATE)
 })
 

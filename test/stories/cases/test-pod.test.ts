@@ -25,7 +25,7 @@ describe('a broken node', () => {
   it.each<[string, Partial<Story>]>([
     ['it ran the only DNS pod', { apps: [WEB, ONLY_DNS], spec: { ...ON.spec, nodes: ['w-1'] } }],
     ['the worker dies before the verification', { life: [{ what: 'worker dies', after: 'w-1 stops', at: 58 }] }],
-    ['DNS then goes down', { life: [{ what: 'outage', app: 'dns', after: 'w-1 stops', at: 200, lasts: 200 }] }],
+    ['DNS then goes down', { life: [{ what: 'outage', app: 'dns', after: 'w-1 stops', at: 200, lasts: 150 }] }],
     ['DNS is down at first', { life: [{ what: 'outage', app: 'dns', after: 'w-1 stops', lasts: 150 }] }],
     ['the other nodes are full', { bad: { symptom: 'stuck' }, network: { hasFullNodes: true } }],
     ['the resolver fails everywhere', { network: { failsAfterFirstStop: ['resolver', 'registry'] } }],

@@ -4,10 +4,11 @@ import { type Dice, diceOf } from '../dice.ts'
 import { DNS } from '../draw-test-pod.ts'
 import type { App, BadChange, LifeEvent, Symptom } from '../story.ts'
 import type { Joining } from '../world/machine.ts'
-import { type Asked, type DrainStep, type DrainStory, MOVE, newPool } from './story.ts'
+import { type Asked, type DrainStep, type DrainStory, loopOver, MOVE, newPool } from './story.ts'
 
 /** Keeps these stories apart from the resizes of the same seed. */
 const OF_DRAINS = 3
+const OF_FURTHER_FAULTS = 4
 const SHARE_OF_MOVES = 0.7
 const SECONDS_PER_NODE = 80
 const SOAK_SECONDS = 600
@@ -32,7 +33,29 @@ export function drainStoryOf(seed: number, number: number, only?: DrainKind): Dr
   const apps = appsOf(dice, nodes)
   const pods = apps.reduce((sum, { kind, replicas = 1 }) => sum + (kind === 'DaemonSet' ? 0 : replicas), 0)
   const stage = { ...dice, nodes, apps, share: Math.ceil(pods / nodes) }
-  return JSON.parse(JSON.stringify(movesPool ? moveOf(stage) : maintenanceOf(stage)))
+  const story = movesPool ? moveOf(stage) : maintenanceOf(stage)
+  const further = { ...stage, ...diceOf(seed, number, OF_FURTHER_FAULTS) }
+  return JSON.parse(JSON.stringify(movesPool ? withFlaps(story, further) : isRack ? story : asLoop(story, further)))
+}
+
+/** A good pool may begin to fail in the soak, and always recover. */
+function withFlaps(story: DrainStory, { chance, pick, below, apps }: Stage): DrainStory {
+  if (story.bad || !chance(0.15)) return story
+  const bad = { app: pick(...apps.slice(0, 4)).name, symptom: 'flaps' } as const
+  return withTrouble(story, {
+    bad,
+    life: [{ what: 'change turns bad', after: 'the selection is empty', at: 60 + below(300) }],
+  })
+}
+
+/** Drains and maintains three nodes in turn. Most of these maintenances break an app, often a store on local volumes. */
+function asLoop(story: DrainStory, { chance, pick, apps }: Stage): DrainStory {
+  if (story.bad || story.room || !chance(0.5)) return story
+  const nodes = ['w-1', 'w-2', 'w-3']
+  const store = chance(0.5) && ({ name: 'store', kind: 'StatefulSet', on: nodes, onlyOn: nodes, apart: true } as const)
+  const app = store ? store.name : pick(...apps.slice(0, 4)).name
+  const bad = chance(0.7) && { app, symptom: pick<BadChange['symptom']>('crash', 'unready', 'no image') }
+  return withTrouble({ ...story, steps: loopOver(nodes) }, { apps: store ? [store] : [], bad })
 }
 
 function appsOf({ pick, chance }: Dice, nodes: number): App[] {

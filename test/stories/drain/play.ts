@@ -10,8 +10,10 @@ import { clusterStatus, planRollout } from '../../../src/workflows/read-only.ts'
 import { releaseCluster } from '../../../src/workflows/release-cluster.ts'
 import { censusOf } from '../judge/census.ts'
 import { judgeDrain } from '../judge/judge-drain.ts'
+import { NewOutages } from '../judge/new-outages.ts'
 import { nodeStatesOf } from '../judge/node-states.ts'
 import { Witness } from '../judge/witness.ts'
+import { NEW_SIZE } from '../sizes.ts'
 import { acceptanceOf, orIncomplete, specOf, TARGET, typeOf } from '../spec.ts'
 import { later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.ts'
 import { asPayload, Execution, type StoryWorker } from '../virtual/execution.ts'
@@ -28,6 +30,8 @@ import { type Asked, commandOf, type DrainEnd, type DrainStep, type DrainStory, 
 const CLUSTER = { cluster: TARGET.cluster, kubernetes: TARGET.kubernetes }
 const WITHOUT_MACHINES = { ...CLUSTER, machines: { provider: 'nodes' } }
 
+const READY_MS = 10_000
+
 type Told = Pick<DrainEnd, 'type' | 'said' | 'result' | 'remedies' | 'doubts'>
 type Job = Extract<DrainStep, { do: 'drain' | 'resize' | 'release' }>
 
@@ -35,6 +39,15 @@ export function playDrains(story: DrainStory): Promise<PlayedDrains> {
   resetClock(story.isExact === true)
   const user = new User(story)
   return runUntil(user.doAll(), () => user.execution?.wake() ?? false)
+}
+
+/** Restarts a machine with the change of the story, and uncordons its node once that is Ready. */
+async function maintain(machine: Machine): Promise<void> {
+  await machine.stop()
+  machine.offering = NEW_SIZE
+  await machine.start()
+  await sleep(READY_MS)
+  await machine.setCordon(false)
 }
 
 /** The person who drains the nodes. */
@@ -68,8 +81,10 @@ class User implements Controls {
       // The control of the judge has deleted nodes.
       if (world.isCalm) break
       if (step.onlyAfterStop && ends.at(-1)?.type === 'done') continue
+      if (step.onlyAfterDone && ends.some(({ type }) => type !== 'done')) continue
       if (at > 0) await sleep((step.pause ?? 120) * 1000)
       if (step.do === 'kubectl') await kubectl(world, step.words)
+      else if (step.do === 'maintain') await maintain(world.machine(step.node))
       else if (step.do === 'repair') world.faults.repair()
       else ends.push(await this.#run(step))
       world.kubelets.syncAll()
@@ -96,11 +111,12 @@ class User implements Controls {
     const asked = job.do === 'drain' ? job.asked : undefined
     const plan = job.do === 'release' ? undefined : await this.#call(planRollout, spec).catch(() => undefined)
     const [began, atStart, before] = [seconds(), nodeStatesOf(world), censusOf(world)]
-    const witness = new Witness(world)
+    const [witness, newOutages] = [new Witness(world), new NewOutages(world)]
     const { close, ...seen } = this.#watch(asked)
     const told = await this.#execute(job, spec)
     close()
     witness.close()
+    newOutages.close()
     world.trace(`= ${told.type}: ${told.said}`)
     const placesOf = (name: string): string[] =>
       world.app(name).pods.flatMap(({ isServing, machine }) => (isServing ? machine.name : []))
@@ -119,7 +135,10 @@ class User implements Controls {
     world.moments.emit('run 1 ends')
     if (asked === undefined) return { ...end, verdict: job.do, wrongs: [] }
     const selected = this.#selectedBy(asked)
-    return { ...end, ...(await judgeDrain({ ...end, world, story, asked, selected, atStart, before, witness })) }
+    return {
+      ...end,
+      ...(await judgeDrain({ ...end, world, story, asked, selected, atStart, before, witness, newOutages, spec })),
+    }
   }
 
   #specOf(job: Job): object {

@@ -38,11 +38,15 @@ export type DrainStep = (
   /** Gives the old pool a new size. */
   | { readonly do: 'resize'; readonly spec?: object }
   | { readonly do: 'repair' }
+  /** Restarts the machine with the bad change, if there is one, and uncordons its node. */
+  | { readonly do: 'maintain'; readonly node: string }
   | { readonly do: 'kubectl'; readonly words: readonly string[] }
 ) & {
   /** The pause before each step but the first. Default: 120. */
   readonly pause?: number
   readonly onlyAfterStop?: true
+  /** It takes place only if no job has stopped. */
+  readonly onlyAfterDone?: true
   /** The user also runs `noderoll status` after it. */
   readonly looksAfter?: true
 }
@@ -96,6 +100,14 @@ export const MOVE = { selector: 'pool=old', to: 'pool=new' } as const
 
 export function newPool(count: number, fields: Partial<Joining> = {}): Joining[] {
   return Array.from({ length: count }, () => ({ pool: 'new', ...fields }))
+}
+
+/** The shell loop of the manual. It ends at the first drain that stops. */
+export function loopOver(nodes: readonly string[]): DrainStep[] {
+  return nodes.flatMap((node) => [
+    { do: 'drain', asked: { names: [node] }, pause: 3, onlyAfterDone: true },
+    { do: 'maintain', node, pause: 1, onlyAfterDone: true },
+  ])
 }
 
 export function commandOf({ names = [], selector, to, soak, autoscaler, acceptPending }: Asked): string[] {

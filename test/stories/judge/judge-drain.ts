@@ -1,6 +1,7 @@
 // Judges the end of a drain or a move. It reads the world and what a user is told, and knows none of noderoll's rules.
 
 import type { Asked, DrainEnd, DrainStory, DrainWrong, NodeStates } from '../drain/story.ts'
+import { seconds } from '../virtual/clock.ts'
 import type { RunningApp } from '../world/app.ts'
 import { applicationsOn } from '../world/autoscalers.ts'
 import type { RunningPod } from '../world/kubelets.ts'
@@ -9,6 +10,7 @@ import type { World } from '../world/world.ts'
 import { type Count, censusOf } from './census.ts'
 import { unnamedOutages } from './judge.ts'
 import { causeOfStop } from './limits.ts'
+import { isSkippedIn, type NewOutages } from './new-outages.ts'
 import { isRightRefusal } from './refusals.ts'
 import { misreportedOutages } from './reported-outages.ts'
 import { lossesWithout } from './without-nodes.ts'
@@ -22,7 +24,12 @@ interface Case extends Omit<DrainEnd, 'verdict' | 'wrongs'> {
   readonly atStart: NodeStates
   readonly before: readonly Count[]
   readonly witness: Witness
+  readonly newOutages: NewOutages
+  readonly spec: object | undefined
 }
+
+/** From the last eviction until the soak begins, at most. */
+const LAST_MOVE_SECONDS = 180
 
 type Judged = Pick<DrainEnd, 'verdict' | 'wrongs'>
 
@@ -42,8 +49,26 @@ export async function judgeDrain(ended: Case): Promise<Judged> {
     ...unnamedOutages({ witness, plan }),
     ...leftovers(ended).map((what) => ({ kind: 'damage', what }) as const),
   ]
+  const mayBeDown = (app: RunningApp): boolean =>
+    (result?.drain?.waiting.some((id) => id.endsWith(`/${app.name}`)) === true && app.pods.length === 0) ||
+    isSkippedIn(ended.spec, app) ||
+    asked.ignore !== undefined
+  const isSuccess = ended.type === 'done' && !ended.doubts?.length
+  const beside = isSuccess
+    ? [...ended.newOutages.falseDone(ended, mayBeDown), ...(hasDied ? [] : outagesInSoak(ended))]
+    : []
   const { verdict, wrongs } = await judgeEnd(ended)
-  return { verdict, wrongs: [...wrongs, ...onTheWay] }
+  return { verdict: beside.length > 0 ? 'false done' : verdict, wrongs: [...beside, ...wrongs, ...onTheWay] }
+}
+
+/** An all-clear answers for the whole soak, also for an outage that has ended. */
+function outagesInSoak({ asked, newOutages, moves, seconds: took, spec, world }: Case): DrainWrong[] {
+  if (asked.to === undefined || asked.ignore || asked.soak) return []
+  const soakAt = seconds() - took + Math.max(...moves.map(({ at }) => at)) + LAST_MOVE_SECONDS
+  const inSoak = newOutages.alone.filter(({ app, at }) => at > soakAt && !isSkippedIn(spec, world.app(app)))
+  return moves.length === 0
+    ? []
+    : inSoak.slice(0, 1).map(({ app }) => ({ kind: 'false_all_clears', what: `${app} was down in the soak` }))
 }
 
 async function judgeEnd(ended: Case): Promise<Judged> {
@@ -79,7 +104,7 @@ function needlessStop({ world, said, before }: Case): DrainWrong {
   const hasLostNode = [...world.machines.values(), ...world.deleted.values()].some(
     (one) => one.hasDied || one.hasFullDisk,
   )
-  const isBeside = hasLostNode || named.some(({ app }) => world.faults.shownBeside.has(app.name))
+  const isBeside = hasLostNode || named.some(({ app }) => world.faults.hasJustHadFault(app.name))
   const cause = causeOfStop(named, world, '') ?? (isBeside ? 'fault beside the change' : undefined)
   return { kind: 'needless_stops', what: said, cause }
 }

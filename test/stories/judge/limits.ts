@@ -34,7 +34,7 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   // The return of a detached pod removes its failing successor.
   const hadBrokenSuccessor = ({ app }: Count): boolean => app.place !== undefined && app.hasShownOwnFault
   const hasFlappingServer = ({ app }: Count): boolean =>
-    app.given.uses?.symptom === 'unready' && world.faults.shownBeside.has(app.given.uses.app)
+    app.given.uses?.symptom === 'unready' && world.faults.hasJustHadFault(app.given.uses.app)
   if (broken.length > 0 || named.some(hadBrokenSuccessor) || named.some(hasFlappingServer))
     return 'fault beside the change'
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1

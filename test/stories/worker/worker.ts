@@ -8,6 +8,7 @@ import type { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
 import { kubernetesOf } from './cluster.ts'
 import { controlPlaneOf } from './control-plane.ts'
+import { groupOf } from './group.ts'
 import { hostsOf } from './hosts.ts'
 
 const READ_MS = 100
@@ -20,7 +21,9 @@ export function startWorker(world: World): StoryWorker {
     cluster: { ...cluster, etcdReady: async () => ({ kind: 'ok' }) },
     controlPlane: world.story.control ? controlPlaneOf(world) : null,
   }
-  const [ofVms, ofHosts] = [machinesOf(world), hostsOf(world)].map((machines) => ({ ...shared, machines }))
+  const [ofVms, ofHosts] = [world.story.isGroup ? groupOf(world) : machinesOf(world), hostsOf(world)].map(
+    (machines) => ({ ...shared, machines }),
+  )
   const server = { server: 'virtual', namespace: 'default', host: 'localhost' }
   const ofNodes = async ({ machines }: Target) => {
     const connect = await onlyNodes.load('shared')

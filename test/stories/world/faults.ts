@@ -1,5 +1,5 @@
 import type { BadChange, Symptom } from '../story.ts'
-import { seconds } from '../virtual/clock.ts'
+import { later, seconds } from '../virtual/clock.ts'
 import type { RunningPod } from './kubelets.ts'
 import type { Machine } from './machine.ts'
 import type { World } from './world.ts'
@@ -10,6 +10,8 @@ export interface Fault {
 }
 
 const BOOT_SECONDS = 10
+const AFTERMATH_SECONDS = 420
+const FLAP_SECONDS = 50
 /** Source: Kubernetes, `imageBackOffPeriod` and `MaxImageBackOff` in pkg/kubelet/kubelet.go. */
 const PULLS = { firstPause: 10, longestPause: 300 }
 
@@ -17,8 +19,8 @@ const PULLS = { firstPause: 10, longestPause: 300 }
 export class Faults {
   /** True once the status of a pod has shown the fault of the change. */
   hasChangeShown = false
-  /** The apps that have shown a fault which the change has not caused, also a passing one. */
-  readonly shownBeside = new Set<string>()
+  /** By app, when it last had a fault that the change has not caused, also a passing one. */
+  readonly shownBeside = new Map<string, number>()
   /** The nodes on which a pod has shown any fault. */
   readonly shownOn = new Set<Machine>()
   registryFailsUntil = 0
@@ -28,6 +30,19 @@ export class Faults {
   constructor(world: World, bad: BadChange | undefined) {
     this.#world = world
     this.#bad = bad
+    if (world.story.bad?.symptom === 'flaps') this.#flap()
+  }
+
+  /** True if such a fault has ended within a kubelet's longest back-off, and the time to notice that. */
+  hasJustHadFault(app: string): boolean {
+    return seconds() - (this.shownBeside.get(app) ?? -Infinity) < AFTERMATH_SECONDS
+  }
+
+  #flap(): void {
+    later(() => {
+      if (this.#bad !== undefined) this.#world.kubelets.syncAll()
+      this.#flap()
+    }, FLAP_SECONDS * 1000)
   }
 
   turnBad(): void {
@@ -156,6 +171,8 @@ export class Faults {
     if (bad.symptom !== 'cut off' && bad.symptom !== 'no network') {
       const isHit = bad.app === undefined ? app.kind !== 'DaemonSet' : bad.app === app.name
       if (!isHit || !isBad(machine)) return undefined
+      if (bad.symptom === 'flaps')
+        return Math.round(seconds()) % (3 * FLAP_SECONDS) < FLAP_SECONDS ? undefined : 'unready'
       return bad.symptom === 'no image' ? 'stuck' : bad.symptom
     }
     const servers = this.#world.apps.get(app.given.needs ?? '')?.pods ?? []

@@ -81,6 +81,7 @@ export class RunningPod {
   #startsAt: number | null
   #endsAt: number | undefined
   #isGone = false
+  #showsOwnFault = false
   #reported = ''
   #timer: unknown
 
@@ -153,6 +154,17 @@ export class RunningPod {
     this.delete()
   }
 
+  /** Source: Kubernetes, `evictPod` in pkg/kubelet/eviction/eviction_manager.go. */
+  evictByKubelet(): void {
+    const { status } = pastDeadlinePatch(this.#wire, timestamp()) as { status: Pod['status'] }
+    const condition = { type: 'DisruptionTarget', status: 'True', reason: 'TerminationByKubelet' }
+    const message = 'The node was low on resource: ephemeral-storage.'
+    this.#endsAt = seconds()
+    this.#report({
+      status: { ...status, reason: 'Evicted', message, conditions: [...(status.conditions ?? []), condition] },
+    })
+  }
+
   crash(): void {
     this.container.crash(BACK_OFF_MS)
     this.sync()
@@ -174,6 +186,8 @@ export class RunningPod {
   sync(): void {
     if (!this.machine.isUp || this.#isGone) return
     const fault = this.#world.faults.of(this)
+    if (this.#showsOwnFault) this.#world.faults.shownBeside.set(this.app?.name ?? '', seconds())
+    this.#showsOwnFault &&= fault?.by === 'life'
     if (this.#endsAt !== undefined) this.#end(this.#endsAt)
     else if (this.#startsAt !== null && (seconds() < this.#startsAt || fault?.symptom === 'stuck'))
       this.#create(this.#startsAt, fault)
@@ -264,7 +278,8 @@ export class RunningPod {
   #show({ by }: Fault): void {
     this.failedAt[by] ??= seconds()
     this.#world.faults.shownOn.add(this.machine)
-    if (by === 'life' && this.app && this.#world.hasBegun) this.#world.faults.shownBeside.add(this.app.name)
+    this.#showsOwnFault = by === 'life' && this.#world.hasBegun
+    if (this.#showsOwnFault && this.app) this.#world.faults.shownBeside.set(this.app.name, seconds())
     if (by === 'change') this.#world.faults.hasChangeShown = true
     else if (this.app && this.#world.faults.lastingOf(this)) this.app.hasShownOwnFault = true
   }

@@ -96,6 +96,8 @@ async function happen(event: LifeEvent, world: World, controls: Controls): Promi
       return app.restart(event.symptom)
     case 'scale':
       return app.scale(event.by ?? 1)
+    case 'kubelet evicts':
+      return pod?.evictByKubelet()
     case 'one crash':
       return pod?.crash()
     case 'flapping':

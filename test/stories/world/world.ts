@@ -72,11 +72,11 @@ export class World {
     }
   }
 
-  /** The bad change of the story is in the nodes of the pool `new`. */
-  join(name: string, joining: Joining): void {
+  /** The bad change of the story is in the nodes of the pool `new`, and in those with a new size. */
+  join(name: string, joining: Joining, offering?: string): void {
     this.trace(`* ${name} joins the pool ${joining.pool}`)
-    const machine = new Machine(this, name, undefined, name, joining)
-    this.machines.set(name, Object.assign(machine, { isChanged: joining.pool === 'new' }))
+    const machine = new Machine(this, name, offering, name, joining)
+    this.machines.set(name, Object.assign(machine, { isChanged: joining.pool === 'new' || offering !== undefined }))
   }
 
   /** The operator acts a moment after each change in the cluster. */

@@ -81,7 +81,7 @@ function factsOf({ nodes = [old(), fresh()], pods = [web()], templates = [], vol
 
 function verdictOf(one: Case) {
   const facts = factsOf(one)
-  return doubtsAfterMove(facts, { drain: facts.drain, moved: ['ReplicaSet shop/web'], down: [], seconds: MOVE_SECONDS })
+  return doubtsAfterMove(facts, { drain: facts.drain, moved: ['ReplicaSet shop/web'], seconds: MOVE_SECONDS })
 }
 
 /** The pod of a DaemonSet names its node in its affinity, and has no `nodeName` until it fits. */

@@ -3,7 +3,13 @@ import { impact } from '../../../../src/core/findings/effects.ts'
 import type { PodRecord } from '../../../../src/core/model/pods.ts'
 import { applicationLines } from '../../../../src/core/outages/application-lines.ts'
 import { OutageLog } from '../../../../src/core/outages/outage-log.ts'
-import { newsAfter, type OutageSums, outagesOf, withNews } from '../../../../src/core/outages/outage-sums.ts'
+import {
+  newsAfter,
+  type OutageSums,
+  outagesOf,
+  withAccidents,
+  withNews,
+} from '../../../../src/core/outages/outage-sums.ts'
 import { aPod } from '../../../support/builders.ts'
 
 const READY = { ready: true }
@@ -82,4 +88,25 @@ it('stays small for 5,000 outages, and does not guess what a shortened plan has 
 
   expect(outagesOf(sums)).toMatchObject({ count: 1_000, unplanned: 0, isPartial: true, workloads: { length: 100 } })
   expect(sums.workloads.slice(0, 2).map(({ isPlanned }) => isPlanned)).toEqual([true, null])
+})
+
+it('ends the outage of an evicted worker that still terminates when its owner scales to 0', () => {
+  const controller = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'worker' }
+  const [old, next] = [aPod({ uid: 'old', controller }), aPod({ uid: 'next', controller, ...STARTS })]
+  const [evicted, log] = [{ ...old, ...EVICTED }, new OutageLog()]
+  log.resume([old], 0)
+  log.note(old, evicted, 10_000)
+  log.note(undefined, next, 11_000)
+  log.note(next, undefined, 20_000)
+  log.note(evicted, undefined, 60_000)
+
+  expect(log.read(100_000).spans).toMatchObject([{ fromMs: 10_000, toMs: 20_000, isOpen: false }])
+})
+
+it('calls a workload down only if its controller still wants a pod', () => {
+  const workloads = [{ workload: 'StatefulSet shop/db', seconds: 9, isPlanned: true, isStillDown: true }]
+  const sums = { cursor: { firstMs: 0, lastMs: 0 }, isPartial: false, workloads }
+
+  expect(withAccidents(sums, { others: 'up' }, false).workloads).toMatchObject([{ isStillDown: false }])
+  expect(withAccidents(sums, {}, false).workloads).toMatchObject([{ isStillDown: true }])
 })

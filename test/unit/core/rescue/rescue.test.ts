@@ -5,7 +5,6 @@ import { stayingChange } from '../../../../src/core/marks/last-evictions.ts'
 import type { NodeRecord } from '../../../../src/core/model/node.ts'
 import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
 import { rescueRemedies } from '../../../../src/core/rescue/advice.ts'
-import { costlyLoops, hasLoopedLong } from '../../../../src/core/rescue/crash-loops.ts'
 import { sayMoveByHand } from '../../../../src/core/steering/donor.ts'
 import type { Judged } from '../../../../src/core/workloads/judgement.ts'
 import { timingOf } from '../../../../src/core/workloads/pod-health.ts'
@@ -34,32 +33,7 @@ it.each([
   expect(sayMoveByHand(pods)).toContain(advice)
 })
 
-it.each([
-  [20, 0],
-  [130, 1],
-])('counts old restarts, %i s after the change of the node, as %i long loops', (seconds, count) => {
-  const pod = aPod({ ready: false, crash: { count: 9, ranSeconds: 1, upSeconds: 0 } })
-  const judged = judge([pod], {
-    ready: 0,
-    expected: 1,
-    gaps: [{ cause: 'blamed', pod }],
-    guards: { workloads: { maxUnavailable: { count: 1 } } },
-    around: { ...around, changed: new Map([['w-1', -seconds * 1000]]) },
-  })
-
-  expect(costlyLoops(judged, new ListedPods([pod]))).toHaveLength(count)
-})
-
 const CRASHING = { ready: false, hasFailed: true, crash: { count: 6, ranSeconds: 1, upSeconds: 0 } } as const
-
-it.each([
-  ['was Ready for a moment of each run', { ageSeconds: 165, unreadySeconds: 1 }, true],
-  ['was never Ready, after a long pull', { ageSeconds: 400, unreadySeconds: 400 }, true],
-  ['was Pending for long', { ageSeconds: 400, pendingSeconds: 235, unreadySeconds: 1 }, true],
-  ['has worked first', { ageSeconds: 400, unreadySeconds: 160 }, false],
-])('knows whether a pod that %s has crashed from its start', (_, more, isFromStart) => {
-  expect(hasLoopedLong(aPod({ ...CRASHING, ...more }), around)).toBe(isFromStart)
-})
 
 const MEMBER = {
   ...CRASHING,

@@ -1,4 +1,5 @@
 import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.ts'
+import { termsOf } from '../../../../src/core/model/terms.ts'
 import { countOf } from '../../../../src/core/workloads/count.ts'
 import { judge } from '../../../../src/core/workloads/judgement.ts'
 import { type Past, WHOLE } from '../../../../src/core/workloads/past.ts'
@@ -26,6 +27,7 @@ export const WORKLOAD: Workload = {
 /** The change opened ten minutes ago. */
 export const AROUND: Surroundings = {
   ...timingOf(DEFAULT_POLICY),
+  ...termsOf(),
   nowMs: 600_000,
   existing: new Set(['new-1', 'new-2', 'old-1', 'old-2', 'busy', 'dead']),
   living: new Set(['new-1', 'new-2', 'old-1', 'old-2', 'busy']),

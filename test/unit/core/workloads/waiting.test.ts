@@ -114,7 +114,7 @@ it.each<[string, Parameters<typeof endOf>, string, number]>([
     'fails',
     600,
   ],
-  ['does not wait for later deploys', [END, none, between(5, 999, starts('old-1'))], 'passes', 30],
+  ['waits for a later deploy that takes its workload down', [END, none, between(5, 99, starts('old-1'))], 'passes', 99],
   ['waits for evicted pods before the second machine', [CHANGE, between(0, 50, starts('new-1'))], 'passes', 80],
   ['does not wait there for a pod that needs the node', [CHANGE, () => [PENDING]], 'passes', 30],
   [
@@ -210,7 +210,7 @@ it.each([
 ])('the last proof after %j with a time limit of %i s takes %i s', (types, timeoutSeconds, seconds) => {
   const changed = types.map((type) => ({ member: { type, node: null } as Member, sinceMs: 0 }))
 
-  expect(lastProofSeconds(changed, timingOf({ timeoutSeconds }))).toBe(seconds)
+  expect(lastProofSeconds(changed, { ...timingOf({ timeoutSeconds }), nodesReturn: true })).toBe(seconds)
 })
 
 it.each([

@@ -1,5 +1,5 @@
-import type { Attempt } from '../run/attempt.ts'
-import { pause } from '../run/wait.ts'
+import type { Attempt } from './attempt.ts'
+import { pause } from './wait.ts'
 
 const POLL_MS = 150
 const LONGEST_POLL_MS = 1_000

@@ -1,0 +1,85 @@
+import { TemporalFailure } from '@temporalio/common'
+import { CancellationScope, condition, isCancellation, setHandler } from '@temporalio/workflow'
+import { failedOf } from '../../api/failures.ts'
+import { watchQuery } from '../../api/messages.ts'
+import type { Broken, WatchJob } from '../../api/workloads.ts'
+import { saySoakFailure } from '../../core/admission/soak.ts'
+import { MOST_NAMES, sayReasons } from '../../core/text/lists.ts'
+import type { Rollout } from '../rollout.ts'
+import { SLACK_SECONDS, step } from '../steps.ts'
+import { brokenStep } from './recovery.ts'
+
+const WATCH_SECONDS = 24 * 3600
+/** One outage often takes further workloads with it, so the next alarm waits. */
+const QUIET_SECONDS = 300
+
+/** Runs the work beside the watch of the workloads. The watch sends `blocked` for an outage, and can fail the rollout. */
+export async function withWatch<T>(rollout: Rollout, work: () => Promise<T>): Promise<T> {
+  if (!rollout.workloads.isOn) return work()
+  setHandler(watchQuery, () => rollout.workloads.view, {
+    description: 'Only for noderoll itself: its watch of the workloads asks which nodes are in progress',
+  })
+  const scope = new CancellationScope()
+  void scope
+    .run(() => watch(rollout))
+    .catch((error: unknown) => {
+      if (!(error instanceof TemporalFailure)) throw error
+      // No job goes on unwatched.
+      if (isCancellation(error) || !rollout.admits('takeDown')) return
+      const failed = failedOf(error, 'the watch of the workloads')
+      rollout.fail({ ...failed, node: rollout.cluster, step: 'recovery', outcome: 'stopped' })
+    })
+  const result = await work()
+  scope.cancel()
+  return result
+}
+
+async function watch(rollout: Rollout): Promise<void> {
+  const { wholeSpec: spec, fleet, change, display } = rollout
+  await condition(() => fleet.batchNumber > 0 || change.isSettling || rollout.steering.state.soak !== null)
+  const options = { summary: 'all workloads, beside the other steps', budgetSeconds: WATCH_SECONDS + SLACK_SECONDS }
+  const reported = spec.notify?.some(({ events }) => events.includes('blocked')) ? [] : undefined
+  let job: WatchJob = { spec, record: {}, reported, quietSeconds: 0, forSeconds: WATCH_SECONDS }
+  for (;;) {
+    const { record, down, broken } = await whileWorking(rollout, (hasRested) =>
+      step('watchWorkloads', options, hasRested ? { ...job, record: {} } : job),
+    )
+    if (broken && rollout.admits('takeDown')) stopFor(rollout, broken)
+    if (broken) return
+    if (down.length > 0) display.monitor.reportOutage(sayReasons(down.map(({ why }) => why)))
+    const all = job.reported && [...job.reported, ...down.map(({ id }) => id)]
+    const quietSeconds = down.length > 0 ? QUIET_SECONDS : 0
+    job = { ...job, record, reported: all && all.length < MOST_NAMES ? all : undefined, quietSeconds }
+  }
+}
+
+/** The admission then interrupts each drain, wait and soak, as after any failure. */
+function stopFor(rollout: Rollout, broken: Broken): void {
+  const { failed } = brokenStep(rollout.workloads, rollout.cluster, broken)
+  const { state } = rollout.steering
+  const { soak } = state
+  if (soak === null) {
+    rollout.fail({ ...failed, outcome: 'stopped' })
+    return
+  }
+  const harmed = (broken.harms ?? []).map((one) => ({ ...one, sinceMs: Date.now() }))
+  rollout.steering.soakChecked({ ...soak, harmed, failure: broken.why })
+  const message = saySoakFailure(state, soak.pool, broken.why)
+  rollout.fail({ ...failed, step: 'soak', type: 'SoakFailed', message, outcome: 'stopped' })
+}
+
+/** An outage ends no rollout that rests in a pause or until its window. */
+async function whileWorking<T>({ display, fleet }: Rollout, watch: (hasRested: boolean) => Promise<T>): Promise<T> {
+  const rests = (): boolean =>
+    ['pause', 'window'].includes(display.hold?.kind ?? '') && fleet.nodes.running.length === 0
+  for (let hasRested = rests(); ; hasRested = true) {
+    await condition(() => !rests())
+    const scope = new CancellationScope()
+    void CancellationScope.nonCancellable(() => condition(rests)).then(() => scope.cancel())
+    try {
+      return await scope.run(() => watch(hasRested))
+    } catch (error) {
+      if (!isCancellation(error) || CancellationScope.current().consideredCancelled) throw error
+    }
+  }
+}
