@@ -60,7 +60,9 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
 /** For a stop before `workloads.timeout`. */
 export function failingWorkloads(harmed: readonly Judged[], seconds: number): Broken {
   const why = `workloads kept failing: ${sayReasons(harmed.map((one) => one.why))}`
-  const remedies = [...forKnownCauses(harmed), moreTime(seconds, 'the fault passes by itself'), ...skipRemedies(harmed)]
+  const mayPass = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.crash))
+  const wait = mayPass ? [moreTime(seconds, 'the fault passes by itself')] : []
+  const remedies = [...forKnownCauses(harmed), ...wait, ...skipRemedies(harmed)]
   return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], doubts: doubtsOf(harmed) }
 }
 

@@ -21,6 +21,7 @@ import {
   type WatchRecord,
 } from '../../core/workloads/watch.ts'
 import { isFinished, sayUnready, workloadPolicy } from '../../core/workloads/workload.ts'
+import type { Deadline } from '../../ports/deadline.ts'
 import { PortError } from '../../ports/errors.ts'
 import { inParallel } from '../../ports/in-parallel.ts'
 import { defineStep, type Step } from '../run/define-step.ts'
@@ -37,13 +38,25 @@ import { READS_AT_ONCE } from './workload-reader.ts'
 const JUDGE_AGAIN = 1 / 6
 /** The record is part of each heartbeat. */
 const MOST_CLOCKS = 500
+const STOP_CHECK_MS = 100
 
 /** Runs beside all other steps of every job, until it must stop the job or raise the alarm. */
 export const watchWorkloads = defineStep<'watchWorkloads'>(
   { does: 'watch the workloads of', refusedAs: 'WorkloadsUnhealthy' },
-  (job, step) => {
+  async (job, given) => {
+    // A worker that stops lets its steps finish, but this one never would.
+    const [{ world, attempt }, stop] = [given, new AbortController()]
+    const leave = (): void => {
+      if (world.isStopping?.())
+        stop.abort(new CancelledFailure('this worker stops, so another one continues the watch'))
+    }
+    const timer = world.isStopping && setInterval(leave, STOP_CHECK_MS)
+    const step = {
+      ...given,
+      attempt: { ...attempt, signal: AbortSignal.any([attempt.signal, stop.signal]) as Deadline },
+    }
     const watch = new Watch(job, step)
-    return waitForPods(step, job.spec, () => watch.look())
+    return waitForPods(step, job.spec, () => watch.look()).finally(() => clearInterval(timer))
   },
 )
 
@@ -69,9 +82,6 @@ class Watch {
   }
 
   async look(): Promise<Seen<Watched>> {
-    // A worker that stops lets its steps finish, but this one never would.
-    if (this.#step.world.isStopping?.())
-      throw new CancelledFailure('this worker stops, so another one continues the watch')
     const seconds = this.#seconds - this.#lookedAtSeconds
     if (this.#seconds >= this.#job.forSeconds) return { done: { record: this.#record, down: [] } }
     if (Object.keys(this.#record).length > 0 && seconds < JUDGE_AGAIN * this.#timing.proofSeconds) return { why: [] }
@@ -98,7 +108,7 @@ class Watch {
     const standings = await this.#standings(judged, survey, seconds)
     this.#keep(standings)
 
-    const hopeless = await this.#hopeless(standings, survey, facts)
+    const hopeless = view.mayStop ? await this.#hopeless(standings, survey, facts) : []
     if (hopeless.length > 0) return { down: [], broken: await stopFor(hopeless, survey, facts) }
     const { reported, quietSeconds } = this.#job
     const down = standings.filter((one) => isAlarming(one) && reported?.includes(one.judged.id) === false)

@@ -4,6 +4,7 @@ import { failedOf } from '../../api/failures.ts'
 import { watchQuery } from '../../api/messages.ts'
 import type { Broken, WatchJob } from '../../api/workloads.ts'
 import { saySoakFailure } from '../../core/admission/soak.ts'
+import type { Hold } from '../../core/model/hold.ts'
 import { MOST_NAMES, sayReasons } from '../../core/text/lists.ts'
 import type { Rollout } from '../rollout.ts'
 import { SLACK_SECONDS, step } from '../steps.ts'
@@ -16,7 +17,7 @@ const QUIET_SECONDS = 300
 /** Runs the work beside the watch of the workloads. The watch sends `blocked` for an outage, and can fail the rollout. */
 export async function withWatch<T>(rollout: Rollout, work: () => Promise<T>): Promise<T> {
   if (!rollout.workloads.isOn) return work()
-  setHandler(watchQuery, () => rollout.workloads.view, {
+  setHandler(watchQuery, () => ({ ...rollout.workloads.view, mayStop: mayStop(rollout) }), {
     description: 'Only for noderoll itself: its watch of the workloads asks which nodes are in progress',
   })
   const scope = new CancellationScope()
@@ -40,8 +41,9 @@ async function watch(rollout: Rollout): Promise<void> {
   const options = { summary: 'all workloads, beside the other steps', budgetSeconds: WATCH_SECONDS + SLACK_SECONDS }
   const reported = spec.notify?.some(({ events }) => events.includes('blocked')) ? [] : undefined
   let job: WatchJob = { spec, record: {}, reported, quietSeconds: 0, forSeconds: WATCH_SECONDS }
+  const needs = (): boolean => isNeeded(rollout, job.reported !== undefined)
   for (;;) {
-    const { record, down, broken } = await whileWorking(rollout, (hasRested) =>
+    const { record, down, broken } = await whileNeeded(needs, (hasRested) =>
       step('watchWorkloads', options, hasRested ? { ...job, record: {} } : job),
     )
     if (broken && rollout.admits('takeDown')) stopFor(rollout, broken)
@@ -68,10 +70,25 @@ function stopFor(rollout: Rollout, broken: Broken): void {
   rollout.fail({ ...failed, step: 'soak', type: 'SoakFailed', message, outcome: 'stopped' })
 }
 
-/** An outage ends no rollout that rests in a pause or until its window. */
-async function whileWorking<T>({ display, fleet }: Rollout, watch: (hasRested: boolean) => Promise<T>): Promise<T> {
-  const rests = (): boolean =>
-    ['pause', 'window'].includes(display.hold?.kind ?? '') && fleet.nodes.running.length === 0
+/** Returns what the rollout waits for while it changes nothing. */
+function idleFor({ display, fleet }: Rollout): Hold['kind'] | undefined {
+  return fleet.nodes.running.length === 0 ? display.hold?.kind : undefined
+}
+
+/** An outage beside a rollout that waits for a person or for a gate is not its harm. */
+function mayStop(rollout: Rollout): boolean {
+  return [undefined, 'soak'].includes(idleFor(rollout))
+}
+
+/** A hold can last for days. The watch runs in it only for the alarm, or once a soak has a finding. */
+function isNeeded(rollout: Rollout, hasListener: boolean): boolean {
+  const hold = idleFor(rollout)
+  if (hold === 'pause' || hold === 'window') return false
+  return hold === undefined || hasListener || (hold === 'soak' && !!rollout.steering.state.soak?.harmed.length)
+}
+
+async function whileNeeded<T>(needs: () => boolean, watch: (hasRested: boolean) => Promise<T>): Promise<T> {
+  const rests = (): boolean => !needs()
   for (let hasRested = rests(); ; hasRested = true) {
     await condition(() => !rests())
     const scope = new CancellationScope()

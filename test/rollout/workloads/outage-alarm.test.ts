@@ -16,7 +16,7 @@ describeRollout('the watch for outages', {}, (bed) => {
     const spec = { ...PATIENT, pools: { worker: { offering: 'large' } }, stages: [{ nodes: 1 }, { approval: true }] }
     const handle = await bed.start(bed.spec({ ...spec, notify: ['hook'] }))
     const watch = async () =>
-      (await handle.describe()).raw.pendingActivities?.find((one) => one.activityType?.name === 'awaitOutage')
+      (await handle.describe()).raw.pendingActivities?.find((one) => one.activityType?.name === 'watchWorkloads')
     const { stage } = await untilHold(handle, 'approval')
 
     await first.end('SIGTERM')
