@@ -18,6 +18,7 @@ import { type Count, censusOf } from './judge/census.ts'
 import { BLOCKED, judge } from './judge/judge.ts'
 import { NewOutages } from './judge/new-outages.ts'
 import { DownApps } from './judge/reported-down.ts'
+import type { Acceptance } from './judge/stores.ts'
 import { TollKeeper, worseThanWaiting } from './judge/toll.ts'
 import { Witness } from './judge/witness.ts'
 import { firstSizesOf } from './sizes.ts'
@@ -251,7 +252,8 @@ class User implements Controls {
     const planBefore = run.plansFirst ? await this.#plan(run) : undefined
     const [world, began] = [this.#world, seconds()]
     const readyBefore = Object.fromEntries([...world.apps.values()].map(({ name, ready }) => [name, ready]))
-    const [witness, newOutages] = [new Witness(world, run.spec?.undo), new NewOutages(world)]
+    const witness = new Witness(world, run.spec?.undo, { ...world.story.spec, ...run.spec } as Acceptance)
+    const newOutages = new NewOutages(world)
     let atFailure: Count[] | undefined
     this.#beforeMove = () => {
       atFailure ??= censusOf(world, before)

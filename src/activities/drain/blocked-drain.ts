@@ -8,8 +8,9 @@ import type { Step } from '../run/define-step.ts'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.ts'
 import type { Successors } from './successors.ts'
 
-/** What a drain knew at its time limit. */
-interface BlockedDrain extends StoppedDrain {
+/** What a drain knew when it gave up. */
+export interface BlockedDrain extends StoppedDrain {
+  readonly when: 'atLimit' | 'early'
   readonly limitSeconds: number
   readonly why: string
   readonly forced: readonly string[]
@@ -29,7 +30,8 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
   // This read only improves the message, so its failure must not hide the blocked drain.
   const waiting = await budgetsWaitFor(step, budgets).catch(() => [])
   const { reasons, remedies } = drainAdvice({ ...drain, isOnlyDrain }, waiting)
-  const message = `after ${limit}, ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
+  const causes = [why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')
+  const message = drain.when === 'early' ? causes : `after ${limit}, ${causes}`
   // Only a rollout prints the remedies of its steps.
   if (unavoidable) return failure('DrainBlocked', [message, sayRemedies(remedies)].filter(Boolean).join('. '))
   const moves = standings.flatMap(({ pod }) => (!pod.terminating && drain.awaited.get(pod.uid)) || [])

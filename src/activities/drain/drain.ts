@@ -59,7 +59,7 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
     if (!(error instanceof OutOfTime)) throw await withOutages(context, evictor.disturbed, error)
     const getsMoreTime = evictor.hasAdvanced() && !owner.unavoidable && !input.policy.isTimeoutFinal
     if (getsMoreTime) return { ...(await resultOf(parts, [])), isUnfinished: true }
-    throw await withOutages(context, evictor.disturbed, await evictor.blockedFailure(error.message))
+    throw await withOutages(context, evictor.disturbed, await evictor.blockedFailure(error.message, 'atLimit'))
   } finally {
     await evictor.close()
   }

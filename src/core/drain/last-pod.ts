@@ -2,6 +2,7 @@
 
 import type { Baseline } from '../model/baseline.ts'
 import { keyOf } from '../model/machine-key.ts'
+import type { NodeRecord } from '../model/node.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { failingPods } from '../workloads/awaiting-undo.ts'
@@ -12,8 +13,9 @@ import type { Limit } from '../workloads/limit.ts'
 import { isAvailable, isCreatedSince, type Timing } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { skipRemedies } from '../workloads/skip-remedies.ts'
-import { isDaemonSet, isOfOperator, workloadOf } from '../workloads/workload.ts'
+import { byWorkload, isDaemonSet, isOfOperator } from '../workloads/workload.ts'
 import { type KeptPod, repairOf } from './no-comeback.ts'
+import { isOfStore } from './stores.ts'
 
 /** Returns how many working pods the baseline has for a workload. The plan names the outage of one with a single pod. */
 export function workingAtBaseline(id: WorkloadId, baseline: Baseline | null): number {
@@ -37,9 +39,18 @@ export function whyLastPodStays(count: Count, limit: Limit, working: number): Ke
   }
 }
 
-/** Returns the failing pods of the workloads that have one working pod left, and had more. Their move may heal them. */
-export function failingBesideLastPod(pods: PodLookup, baseline: Baseline | null, timing: Timing): PodRecord[] {
-  return failingPods(pods, timing).filter((pod) => hasOnePodLeft(workloadOf(pod) ?? '', pods, baseline, timing))
+/** Returns the failing pods for whose sake a drain would keep a working one. Their move may heal them. */
+export function failingBesideKeptPods(
+  pods: PodLookup,
+  nodes: readonly NodeRecord[],
+  baseline: Baseline | null,
+  timing: Timing,
+): PodRecord[] {
+  return [...byWorkload(failingPods(pods, timing))].flatMap(([id, failing]) => {
+    const working = pods.of(id).find((pod) => isAvailable(pod, timing))
+    const isStore = working !== undefined && isOfStore(id, working, pods.of(id), nodes)
+    return isStore || hasOnePodLeft(id, pods, baseline, timing) ? failing : []
+  })
 }
 
 export function hasOnePodLeft(id: WorkloadId, pods: PodLookup, baseline: Baseline | null, timing: Timing): boolean {

@@ -19,7 +19,7 @@ export interface NodeDrain {
   /** Only for a move. */
   readonly soakSeconds?: number | undefined
   readonly testPod?: TestPodSettings | undefined
-  /** No doubt about these workloads counts. Each is `namespace/name`, in which `*` stands for any text. */
+  /** No missing member of these workloads counts, and no doubt. Each is `namespace/name`, in which `*` stands for any text. */
   readonly ignore?: readonly string[] | undefined
 }
 

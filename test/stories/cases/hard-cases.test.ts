@@ -115,13 +115,13 @@ it('waits for the successor of a broken pod before it evicts a working one', asy
   expect(ends).toMatchObject([{ type: 'done', fewest: { db: 2 } }])
 })
 
-it('finishes if a spot node dies with the only place for one replica', async () => {
+it('takes no further tied pod if a spot node dies with the only place for one replica', async () => {
   const ends = await play({
     apps: [{ name: 'web', on: ['w-1', 'w-2', 'w-3', 'spot'], apart: true }],
     life: [{ what: 'node dies', on: 'spot', after: 'w-1 stops' }],
   })
 
-  expect(ends).toMatchObject([{ type: 'done', result: { lostPods: [{ lost: 1 }] } }])
+  expect(ends).toMatchObject([{ type: 'DrainBlocked', changed: ['w-1'], ready: { web: 3 } }])
 })
 
 it('finishes a repaired change that had blocked a drain, beside the bad deploy of another app of that node', async () => {

@@ -20,12 +20,13 @@ it('finishes with a critical DaemonSet that was broken before, and the plan name
 
 it('passes a soak although the replica on the canary was broken before', async () => {
   const ends = await play({
-    apps: [{ name: 'db', replicas: 3, apart: true }],
+    nodes: 4,
+    apps: [{ name: 'db', on: ALL, apart: true }],
     life: [{ what: 'broken place', on: 'w-1', symptom: 'crash', at: -1000 }],
     spec: { ...CANARY, onSoakFailure: 'undo' },
   })
 
-  expect(ends).toMatchObject([{ type: 'done', stopped: ALL, ready: { db: 2 } }])
+  expect(ends).toMatchObject([{ type: 'done', stopped: [...ALL, 'w-4'], ready: { db: 2 } }])
 })
 
 it('changes all nodes three weeks after a trial, but is not done until the outage of an application is accepted', async () => {

@@ -3,6 +3,7 @@ import { sleep } from '../virtual/clock.ts'
 import type { RunningPod } from '../world/kubelets.ts'
 import type { World } from '../world/world.ts'
 import { aQuarterOf, censusOf } from './census.ts'
+import { isMemberTooMany } from './stores.ts'
 import { Witness } from './witness.ts'
 
 /** As in `kubectl drain`. */
@@ -15,6 +16,7 @@ const SETTLE_MS = 300_000
 export async function doesPlainDrainWork(world: World, node: string): Promise<boolean> {
   const { api, kubelets } = world
   const left = (): RunningPod[] => kubelets.on(world.machine(node)).filter(({ app }) => app?.kind !== 'DaemonSet')
+  if (left().some((pod) => pod.app && pod.isServing && isMemberTooMany(pod, pod.app, world))) return false
   const before = censusOf(world)
   const witness = new Witness(world)
   const least = before.map(({ app, wanted }) => [app.name, Math.min(app.ready, wanted - aQuarterOf(wanted))] as const)

@@ -9,6 +9,7 @@ import { CrashOutages } from './crash-outages.ts'
 import { Harms } from './harm.ts'
 import { causeOfBrokenLimit, causeOfOutage, type Sizes, sizesOf } from './limits.ts'
 import { LongOutages } from './long-outages.ts'
+import { type Acceptance, isAccepted, isMemberTooMany } from './stores.ts'
 
 /** Watches one rollout, and checks each pod that noderoll takes down. */
 export class Witness {
@@ -26,9 +27,11 @@ export class Witness {
   readonly #atPlan: Sizes
   readonly #world: World
   readonly #isUndo: boolean
+  readonly #acceptance: Acceptance
   readonly #subscriptions: (() => void)[]
 
-  constructor(world: World, isUndo = false) {
+  constructor(world: World, isUndo = false, acceptance: Acceptance = {}) {
+    this.#acceptance = acceptance
     this.#isUndo = isUndo
     this.#world = world
     this.#atPlan = sizesOf(world)
@@ -89,12 +92,15 @@ export class Witness {
     if (app.ready === 0 && !countsAsHarm) {
       world.trace(`! ${app.name} is down`)
       this.#longOutages.begin(app)
-      this.outages.set(app.name, causeOfOutage(app, world, this.#atPlan))
+      if (!(app.lackedPodAtStart && isAccepted(app, this.#acceptance)))
+        this.outages.set(app.name, causeOfOutage(app, world, this.#atPlan))
     }
     if (returnsBroken(app)) this.#note({ kind: 'damage', what: `${pod.name} returns with a version that fails` })
-    if (app.ready >= this.#leastReady(app)) return
     const what = `${app.name} had ${app.ready} of ${app.replicas} pods after the eviction of ${pod.name}`
-    this.#note({ kind: 'limits_broken', what, cause: causeOfBrokenLimit(app, world, this.#isUndo) })
+    if (!this.#isUndo && !isAccepted(app, this.#acceptance) && isMemberTooMany(pod, app, world))
+      this.#note({ kind: 'limits_broken', what })
+    else if (app.ready < this.#leastReady(app))
+      this.#note({ kind: 'limits_broken', what, cause: causeOfBrokenLimit(app, world, this.#isUndo) })
   }
 
   #note(wrong: Wrong): void {

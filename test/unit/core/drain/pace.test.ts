@@ -345,6 +345,54 @@ describe('the proof of a new pod', () => {
   })
 })
 
+describe('the members of a store', () => {
+  const [OLD, NEW] = [8_000, 1].map((ageSeconds): Pod => ({ ...PENDING, ageSeconds })) as [Pod, Pod]
+  const ofStore = (facts: Partial<PaceFacts> = {}): Drain => ({
+    id: DB,
+    ready: 1,
+    facts: { mayKeepMembers: true, ...facts },
+  })
+  const WITH_DATA = { ...DUE, claims: ['data'] }
+
+  it.each<[string, Pod[], Drain, 'goes' | 'waits' | 'ends']>([
+    ['all are well', [DUE, {}], ofStore(), 'goes'],
+    ['another has long been broken', [DUE, fails('old-2')], ofStore(), 'ends'],
+    ['another has only just failed', [DUE, fails('old-2', { unreadySeconds: 9 })], ofStore(), 'waits'],
+    ['another starts', [DUE, starts('old-2')], ofStore(), 'waits'],
+    ['another seems to start on a dead node', [DUE, starts('dead', { unreadySeconds: 200 })], ofStore(), 'ends'],
+    ['another has long had no node', [DUE, OLD], ofStore(), 'ends'],
+    ['another has had no node since before this drain evicted one', [DUE, OLD], { ...ofStore(), ...OWN }, 'ends'],
+    ['another needs this node', [DUE, NEW], { ...ofStore(), ...OWN }, 'goes'],
+    ['another needs the node of another drain', [DUE, OLD], { ...ofStore(), ...OTHERS }, 'waits'],
+    ['another does not exist', [DUE], ofStore(), 'ends'],
+    ['its own successor does not exist yet', [DUE], { ...ofStore(), ...OWN }, 'waits'],
+    ['an operator lacks a member with data', [WITH_DATA, fails('old-2')], { ...ofStore(), id: OPERATED }, 'ends'],
+    ['a Deployment lacks a pod', [DUE, fails('old-2')], { ...ofStore(), id: WEB }, 'goes'],
+    ['a budget decides', [DUE, fails('old-2')], { ...ofStore(), budgets: budgetFor(1, 2) }, 'goes'],
+    ['it is an undo or a notice', [DUE, fails('old-2')], ofStore({ mayKeepMembers: false }), 'goes'],
+    ['a person has accepted its outage', [DUE, fails('old-2')], ofStore({ isAccepted: true }), 'goes'],
+    ['the drain ignores it', [DUE, fails('old-2')], ofStore({ drain: { ignore: ['shop/*'] } }), 'goes'],
+    [
+      'the drain ignores it, but it is the primary',
+      [{ ...DUE, ...PRIMARY }, fails('old-2')],
+      ofStore({ drain: { ignore: ['shop/*'] } }),
+      'ends',
+    ],
+    ['this drain may leave another Pending', [DUE, NEW], ofStore({ drain: { withoutRoom: 'acceptPending' } }), 'goes'],
+    ['an earlier drain has left it Pending', [DUE, OLD], ofStore({ drain: { withoutRoom: 'acceptPending' } }), 'ends'],
+  ])('decides on a working one if %s', (_, pods, drain, expected) => {
+    const { next, isHopeless } = turn(pods, drain, 400)
+
+    expect(next.length > 0 ? 'goes' : isHopeless ? 'ends' : 'waits').toBe(expected)
+  })
+
+  it('gives a missing one three minutes', () => {
+    const ends = [179, 180].map((waited) => turn([DUE, fails('old-2')], ofStore(), waited).isHopeless)
+
+    expect(ends).toEqual([false, true])
+  })
+})
+
 describe('the last working pod', () => {
   const limitedTo = (pods: number): Partial<PaceFacts> => ({ limit: { by: 'spec', atOnce: () => pods } })
 
