@@ -111,7 +111,8 @@ class User implements Controls {
     const asked = job.do === 'drain' ? job.asked : undefined
     const plan = job.do === 'release' ? undefined : await this.#call(planRollout, spec).catch(() => undefined)
     const [began, atStart, before] = [seconds(), nodeStatesOf(world), censusOf(world)]
-    const [witness, newOutages] = [new Witness(world), new NewOutages(world)]
+    const witness = new Witness(world, false, spec)
+    const newOutages = new NewOutages(world)
     const { close, ...seen } = this.#watch(asked)
     const told = await this.#execute(job, spec)
     close()
