@@ -11,7 +11,7 @@ import type { Joining } from '../world/machine.ts'
 type Shared = 'nodes' | 'control' | 'room' | 'zones' | 'apps' | 'forbidden' | 'network' | 'bad' | 'life'
 
 /** The first nodes are the pool `old`. A bad change is in the pool `new`, or comes with a resize. */
-export interface DrainStory extends Pick<Story, Shared | 'hasNoControl' | 'isExact'> {
+export interface DrainStory extends Pick<Story, Shared | 'hasNoControl' | 'isExact' | 'apiSeconds'> {
   /** The nodes n-1, n-2 and so on. */
   readonly added?: readonly Joining[] | undefined
   /** They join so long before the first step. Default: 60. */
