@@ -34,6 +34,8 @@ export interface Story {
   readonly clock?: number
   readonly apps: readonly App[]
   readonly hasLonghorn?: true | undefined
+  /** Each of noderoll's requests to the API server takes so long. Its watches stay fresh. */
+  readonly apiSeconds?: number
   /** As with the role of version 0.10.0. */
   readonly mayNotListEvents?: true
   /** noderoll has no right for these resources, such as `cronjobs`. */

@@ -1,4 +1,5 @@
 import { selectsPod } from '../../core/drain/disruption-budgets.ts'
+import { mayTakeEffect } from '../../core/drain/giving-way.ts'
 import type { Standing } from '../../core/drain/standing.ts'
 import { hasNoMachines } from '../../core/model/node-drain.ts'
 import { type PodRecord, podName } from '../../core/model/pods.ts'
@@ -20,6 +21,7 @@ const NO_EFFECT_MS = 60_000
 
 interface Answered {
   readonly standing: Standing
+  readonly atMs: number
   /** Earliest time of the next eviction request for this pod. Infinity means that noderoll does not retry. */
   readonly againAtMs: number
   readonly pauseMs: number
@@ -73,12 +75,13 @@ export function evictions(
       allowedUntilMs = untilMs
       pump()
     },
-    /** Stops the retries for this pod until the next `want`. Returns false if a request is on its way. */
+    /** Stops the retries for this pod until the next `want`. Returns false if a request may still take effect. */
     withdraw: ({ uid }: PodRecord): boolean => {
-      if (running.has(uid)) return false
+      const last = answers.get(uid)
+      if (running.has(uid) || (last && mayTakeEffect(last.standing, (performance.now() - last.atMs) / 1000)))
+        return false
       wanted = wanted.filter((pod) => pod.uid !== uid)
       // Its next turn begins with a request.
-      const last = answers.get(uid)
       if (last !== undefined) answers.set(uid, { ...last, againAtMs: 0 })
       return true
     },
@@ -179,7 +182,7 @@ export function evictions(
   }
 
   function note({ uid }: PodRecord, standing: Standing, againInMs: number, pauseMs = 0): void {
-    answers.set(uid, { standing, againAtMs: performance.now() + againInMs, pauseMs })
+    answers.set(uid, { standing, atMs: performance.now(), againAtMs: performance.now() + againInMs, pauseMs })
   }
 
   /** Pauses new requests and halves `width`. If several parallel requests are throttled, halves `width` only once. */

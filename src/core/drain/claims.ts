@@ -6,7 +6,7 @@ import type { Claims } from '../model/marks.ts'
 import type { NodeChange, NodeRecord } from '../model/node.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
-import { isFinished, isOfOperator } from '../workloads/workload.ts'
+import { isFinished, isOfOperator, workloadOf } from '../workloads/workload.ts'
 
 export const CLAIMS_MARK = 'noderoll.io/evicting'
 
@@ -25,6 +25,13 @@ export function claimsOn(nodes: readonly NodeRecord[], id: WorkloadId): ClaimsBy
 /** A node can claim only its own pods. */
 export function isClaimed({ nodeName, uid }: PodRecord, claims: ClaimsByNode): boolean {
   return claims.get(nodeName ?? '')?.includes(keyOf(uid)) ?? false
+}
+
+/** Two drains that have seen each other both give up their claims. The node with the earlier name then tries first. */
+export function comesAfterRival(lost: readonly PodRecord[], nodes: readonly NodeRecord[]): boolean {
+  return lost.some((pod) =>
+    [...claimsOn(nodes, workloadOf(pod) ?? '')].some(([name, pods]) => pods.length > 0 && name < (pod.nodeName ?? '')),
+  )
 }
 
 /** Claims the pods in `wanted`, and gives up the claims on all other pods in `present`. */

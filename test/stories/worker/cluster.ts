@@ -105,6 +105,7 @@ function clientOf({ api, story }: World): KubernetesApi {
   const forbidden = [...(story.forbidden ?? []), ...(story.mayNotListEvents ? ['events'] : [])]
   const call = async ({ method, path, query, body }: Parameters<KubernetesApi['call']>[0]) => {
     if (method !== undefined && !path.endsWith('/eviction')) await sleep(WRITE_MS)
+    if (story.apiSeconds) await sleep(story.apiSeconds * 1000)
     const refused = forbidden.find((resource) => path.endsWith(`/${resource}`))
     const answer = refused
       ? refusalOf(refused)

@@ -25,7 +25,6 @@ const STORY = fc.record({
 
 afterEach(() => {
   vi.useRealTimers()
-  vi.restoreAllMocks()
 })
 
 async function drain(
@@ -41,10 +40,10 @@ async function drain(
   for (const lifeMs of [...plan.lives, 600_000]) {
     const diesAtMs = Date.now() + lifeMs
     const job = { policy: DRAIN_POLICY, limitSeconds: 900, pace }
-    const [refused, running] = [new Set<string>(), new Set<string>()]
+    const [refused, running, asked] = [new Set<string>(), new Set<string>(), new Set<string>()]
     const requests = {
       standingOf: ({ uid }) => (refused.has(uid) ? { kind: 'held', budget: 'primary', why: '' } : { kind: 'due' }),
-      withdraw: ({ uid }) => !running.has(uid),
+      withdraw: ({ uid }) => !running.has(uid) && !asked.has(uid),
     } as Evictions
     const evict = async (uid: string) => {
       running.add(uid)
@@ -52,6 +51,7 @@ async function drain(
       running.delete(uid)
       if (isRefused(uid)) return void refused.add(uid)
       refused.delete(uid)
+      asked.add(uid)
       void model.evict(uid)
     }
     const pacing = pacer(
@@ -81,7 +81,6 @@ it('keeps a workload within its limit in each order of three drains, lost worker
   vi.useFakeTimers()
   const property = fc.property(STORY, async ({ id, places, drains, isDeployed, dice }) => {
     const roll = (): number => dice.next().value ?? 0
-    vi.spyOn(Math, 'random').mockImplementation(() => roll() / 100)
     const model = new PodModel(id, places, roll)
 
     // Only a rollout knows how many pods an operator had before its own update deleted one.
