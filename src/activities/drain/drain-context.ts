@@ -1,6 +1,7 @@
 import type { RolloutActivities } from '../../api/activities.ts'
 import type { Step } from '../run/define-step.ts'
 import type { CordonedNode } from './cordoned-node.ts'
+import type { DrainClock } from './drain-clock.ts'
 import type { DrainOwner } from './drain-owner.ts'
 
 export type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
@@ -14,6 +15,7 @@ export interface DrainContext {
   readonly input: DrainInput
   readonly owner: DrainOwner
   readonly node: CordonedNode
+  readonly clock: DrainClock
   /** Ends the wait, so that the drain reads and decides again. */
   wake(): void
 }

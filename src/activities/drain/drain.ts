@@ -8,6 +8,7 @@ import type { Step } from '../run/define-step.ts'
 import { type Seen, waitFor } from '../run/wait.ts'
 import { Balancers } from './balancers.ts'
 import { CordonedNode } from './cordoned-node.ts'
+import { DrainClock } from './drain-clock.ts'
 import type { DrainContext, DrainInput } from './drain-context.ts'
 import type { DrainOwner } from './drain-owner.ts'
 import { Evictor } from './evictor.ts'
@@ -36,7 +37,8 @@ interface Drain extends DrainContext {
 export async function drain(step: Step, input: DrainInput, found: NodeRecord, owner: DrainOwner): Promise<Drained> {
   let endWait = (): void => undefined
   const node = new CordonedNode(step, owner, found, input.isRepeated === true)
-  const context: DrainContext = { step, input, owner, node, wake: () => endWait() }
+  const clock = new DrainClock(step, input, owner.unavoidable !== undefined || input.policy.isTimeoutFinal === true)
+  const context: DrainContext = { step, input, owner, node, clock, wake: () => endWait() }
   const pods = new NodePods(context)
   const balancers = new Balancers(context, pods)
   const evictor = new Evictor(context, pods, balancers)
@@ -53,12 +55,16 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
       get leastSeconds() {
         return Math.min(LONGEST_REST_SECONDS, pods.leavingCount * REST_SECONDS_PER_POD)
       },
-      limit: { seconds: input.limitSeconds, fail: (why) => new OutOfTime(why.join('; ')) },
+      limit: {
+        get seconds() {
+          return clock.needsNewStep ? 0 : clock.endSeconds
+        },
+        fail: (why) => new OutOfTime(why.join('; ')),
+      },
     })
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw await withOutages(context, evictor.disturbed, error)
-    const getsMoreTime = evictor.hasAdvanced() && !owner.unavoidable && !input.policy.isTimeoutFinal
-    if (getsMoreTime) return { ...(await resultOf(parts, [])), isUnfinished: true }
+    if (clock.needsNewStep) return { ...(await resultOf(parts, [])), isUnfinished: true }
     throw await withOutages(context, evictor.disturbed, await evictor.blockedFailure(error.message, 'atLimit'))
   } finally {
     await evictor.close()
@@ -70,6 +76,7 @@ async function advance(parts: Drain): Promise<Seen<Drained>> {
   const { input, owner, node, pods, balancers, evictor } = parts
   await node.mustBeMine()
   const left = await pods.read()
+  await parts.clock.note(pods, evictor.awaitedMoves)
 
   const first = pods.last.awaitsScheduler ? [AWAITS_SCHEDULER] : await balancers.whyTooEarly()
   if (first.length > 0) {

@@ -61,6 +61,11 @@ export class NodePods {
     return this.#found?.filter(({ uid }) => !this.#all.some((pod) => pod.uid === uid)) ?? []
   }
 
+  /** The pods of the first read that are still there. */
+  get remaining(): PodRecord[] {
+    return this.#all.filter(({ uid }) => this.#found?.some((pod) => pod.uid === uid))
+  }
+
   /** Throws `DrainRefused` if the drain settings forbid the eviction of a pod. */
   async read(): Promise<PodsLeft> {
     const { step, input, owner, node } = this.#context

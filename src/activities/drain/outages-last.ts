@@ -24,6 +24,11 @@ export class OutagesLast {
   #others: readonly WorkloadId[] | undefined
   #failedAtMs = Number.NEGATIVE_INFINITY
   #isOver = false
+  readonly #limitSeconds: number
+
+  constructor(limitSeconds: number) {
+    this.#limitSeconds = limitSeconds
+  }
 
   /** Returns the pods that must wait. */
   among(due: readonly PodRecord[], nodes: readonly NodeRecord[], pods: PodLookup, timing: Timing): PodRecord[] {
@@ -43,7 +48,7 @@ export class OutagesLast {
     const others = this.#others.filter((id) => !last.some((pod) => workloadOf(pod) === id))
     const isBusy = others.length > 0 && (waitedMs < FIRST_PODS_MS || others.some((id) => pods.of(id).some(isOnItsWay)))
     if (hasFailingSuccessor(nodes, pods, timing)) this.#failedAtMs = Date.now()
-    const isPatient = isBusy && waitedMs <= PATIENCE * timing.timeoutSeconds * 1000
+    const isPatient = isBusy && waitedMs <= Math.min(PATIENCE * timing.timeoutSeconds, this.#limitSeconds / 3) * 1000
     this.#isOver = !isPatient && Date.now() - this.#failedAtMs > STOP_MS
     return this.#isOver ? [] : last
   }

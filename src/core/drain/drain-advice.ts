@@ -4,7 +4,7 @@ import { type BudgetRecord, type PodRecord, podName } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import { sayNames } from '../text/lists.ts'
 import { isPrimary } from '../workloads/primaries.ts'
-import { sayUnready, workloadOf } from '../workloads/workload.ts'
+import { isReplacedAtOnce, sayUnready, workloadOf } from '../workloads/workload.ts'
 import { type BudgetObstacle, budgetObstacle } from './budget-obstacle.ts'
 import { mayHoldData, withDataWarning } from './data-warning.ts'
 import { askOperator, operatorOf, podWithRole, sayOperatorDecides, switchOver } from './operator-budgets.ts'
@@ -113,8 +113,12 @@ function forPacedPods({ standings }: StoppedDrain): Remedy[] {
   if (repairs.size > 0) return [...repairs.values()]
   const podsWith = (kind: Standing['kind']): PodRecord[] =>
     standings.filter(({ standing }) => standing.kind === kind).map(({ pod }) => pod)
-  const waitingForBudget = new Set(podsWith('held').map(workloadOf))
-  const paced = podsWith('paced').filter((pod) => !waitingForBudget.has(workloadOf(pod)))
+  // A StatefulSet creates its next pod only once the old one has ended.
+  const ending = standings
+    .map(({ pod }) => pod)
+    .filter((pod) => pod.terminating && !isReplacedAtOnce(workloadOf(pod) ?? ''))
+  const withOtherCause = new Set([...podsWith('held'), ...ending].map(workloadOf))
+  const paced = podsWith('paced').filter((pod) => !withOtherCause.has(workloadOf(pod)))
   if (paced.length === 0) return []
   if (paced.some(isPrimary)) return [...FOR_SLOW_PODS]
   return [...FOR_SLOW_PODS, paced.some(mayHoldData) ? withDataWarning(AT_ONCE) : AT_ONCE]

@@ -19,6 +19,7 @@ export function timeForGrace(pod: PodRecord, policy: DrainPolicy, isOnlyDrain = 
     kind: 'wait',
     text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s)${isOnlyDrain ? '' : ', and batchTimeout if it is set'}`,
     spec: { drain: { timeout } },
+    isCure: true,
   }
 }
 

@@ -59,7 +59,7 @@ async function drain(
       job,
       {} as DrainOwner,
       requests,
-      { read: async () => undefined, noteWait: () => undefined },
+      { read: async () => undefined },
       () => undefined,
     )
     try {

@@ -1,0 +1,55 @@
+import { type Figures, newRecords, standInsFor } from '../../core/drain/progress.ts'
+import { timingOf } from '../../core/workloads/pod-health.ts'
+import type { Step } from '../run/define-step.ts'
+import type { DrainInput } from './drain-context.ts'
+import type { NodePods } from './node-pods.ts'
+
+const COUNT_AGAIN_MS = 1_000
+
+/** The time limit of a drain begins again with each progress. A step lasts two such limits at most. */
+export class DrainClock {
+  readonly #step: Step
+  readonly #input: DrainInput
+  readonly #isFinal: boolean
+  #records: Figures | undefined
+  #advancedAtMs: number
+  #countedAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(step: Step, input: DrainInput, isFinal: boolean) {
+    this.#step = step
+    this.#input = input
+    this.#isFinal = isFinal
+    this.#advancedAtMs = step.attempt.before.advancedAtMs ?? 0
+  }
+
+  /** When the drain gives up, from the start of this step. */
+  get endSeconds(): number {
+    return this.#advancedAtMs / 1000 + this.#input.limitSeconds
+  }
+
+  /** True after a late progress. A new step then has the whole time limit, and this one loses no diagnosis. */
+  get needsNewStep(): boolean {
+    return this.#advancedAtMs > this.#input.limitSeconds * 1000
+  }
+
+  /** `ofOthers`: how many moves all drains have begun, while this one waits for them. */
+  async note(own: Pick<NodePods, 'gone' | 'remaining'>, ofOthers: number): Promise<void> {
+    const [{ connections, attempt }, { pace }] = [this.#step, this.#input]
+    const nowMs = attempt.sinceScheduledMs()
+    if (this.#isFinal || (nowMs - this.#countedAtMs < COUNT_AGAIN_MS && nowMs < this.endSeconds * 1000)) return
+    this.#countedAtMs = nowMs
+    let figures: Figures = new Map(Object.entries({ gone: own.gone.length, ofOthers }))
+    if (pace !== undefined) {
+      const nodes = await connections.cluster.recentNodes(attempt.signal)
+      const cordoned = new Set(nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
+      const pods = await connections.cluster.allPods('recent', attempt.signal)
+      figures = new Map([...figures, ...standInsFor(own.remaining, pods, cordoned, timingOf(pace.policy))])
+    }
+    this.#records ??= figures
+    const records = newRecords(this.#records, figures)
+    if (records === null) return
+    this.#records = records
+    this.#advancedAtMs = nowMs
+    attempt.note({ advancedAtMs: nowMs })
+  }
+}
