@@ -1,6 +1,5 @@
 import type { Concluded, ReleaseInput } from '../../api/activities.ts'
 import { sayDown } from '../../core/change/verdict.ts'
-import { isNamedIn } from '../../core/drain/job-runs.ts'
 import { workingAtBaseline } from '../../core/drain/last-pod.ts'
 import { avoidedAmong } from '../../core/marks/avoid.ts'
 import type { Aftermath, FailedPod, NotedPod, PodFailure } from '../../core/model/applications.ts'
@@ -8,9 +7,8 @@ import type { Change } from '../../core/model/change.ts'
 import { acceptedWorkloads, failureIdOf, union } from '../../core/model/change.ts'
 import { drainAmong } from '../../core/model/node-drain.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
-import { termsOf } from '../../core/model/terms.ts'
+import { isIgnored, termsOf } from '../../core/model/terms.ts'
 import type { WorkloadId } from '../../core/model/workload-state.ts'
-import { withoutKind } from '../../core/model/workload-state.ts'
 import { doubtedAmong, downIn, podsOnChanged, runningNodes, stateNow, unexcused } from '../../core/outages/state-now.ts'
 import { rescueRemedies } from '../../core/rescue/advice.ts'
 import { failingOnChanged } from '../../core/rescue/failing-pods.ts'
@@ -107,9 +105,7 @@ async function withoutExcuse(
   const named = union(skipped.flat(), acceptedWorkloads(changes))
   const hasAcceptance = changes.some(({ accepted }) => accepted.failures.length > 0)
   const isAccepted = (id: WorkloadId): boolean =>
-    named.includes(id) ||
-    isNamedIn(drain?.ignore, withoutKind(id)) ||
-    (hasAcceptance && workingAtBaseline(id, baseline) === 0)
+    named.includes(id) || isIgnored(id, drain) || (hasAcceptance && workingAtBaseline(id, baseline) === 0)
   return bounded(unexcused(down, { ...termsOf(drain), pods, isAccepted }))
 }
 

@@ -8,7 +8,7 @@ import { provenPods } from '../../core/workloads/baseline.ts'
 import { areSound } from '../../core/workloads/blame.ts'
 import { countOf } from '../../core/workloads/count.ts'
 import { has, type Judged, judge } from '../../core/workloads/judgement.ts'
-import { hasRoomForMore, type Memory } from '../../core/workloads/past.ts'
+import { AS_IT_IS, hasRoomForMore, type Memory } from '../../core/workloads/past.ts'
 import { type CheckedSpec, isSkipped, mayDiffer, needsJudgement, type Scrutiny } from '../../core/workloads/scope.ts'
 import type { Surroundings } from '../../core/workloads/surroundings.ts'
 import { missingPods, workloadPolicy } from '../../core/workloads/workload.ts'
@@ -109,7 +109,12 @@ export function surveyOf(sources: Sources): Survey {
       return []
     }
     const waitedSeconds = sources.clockOf?.(id) ?? around.waitedSeconds
-    const subject = { id, workload, pods: own, past: pastOf(id, workload.createdAtMs) }
+    const subject = {
+      id,
+      workload,
+      pods: own,
+      past: around.accepts?.(id) ? AS_IT_IS : pastOf(id, workload.createdAtMs),
+    }
     const count = countOf(subject, { ...around, waitedSeconds, hasSoundNeighbors })
     const budgets = has(count, 'foreign', 'deadNode') ? await reader.budgetsFor(own) : []
     return [judge(count, { ...guards, budgets })]

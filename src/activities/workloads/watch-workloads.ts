@@ -10,7 +10,7 @@ import type { PodRecord } from '../../core/model/pods.ts'
 import type { WorkloadId } from '../../core/model/workload-state.ts'
 import { bounded, sayReasons } from '../../core/text/lists.ts'
 import type { Judged } from '../../core/workloads/judgement.ts'
-import { hasLasted, isAvailable, patienceSeconds, type Timing, timingOf } from '../../core/workloads/pod-health.ts'
+import { hasLasted, isAvailable, outagePatience, type Timing, timingOf } from '../../core/workloads/pod-health.ts'
 import {
   hasNoExcuse,
   isAlarming,
@@ -177,7 +177,7 @@ class Watch {
 
   async #hopeless(standings: readonly Standing[], survey: Survey, facts: ChangedFacts): Promise<Standing[]> {
     // An early stop serves the way back.
-    const patience = workloadPolicy(this.#job.spec).moveBack === false ? Infinity : patienceSeconds(this.#timing)
+    const patience = workloadPolicy(this.#job.spec).moveBack === false ? Infinity : outagePatience(this.#timing)
     const overdue = standings.filter((one) => isOverdue(one, patience))
     if (overdue.length === 0) return []
     const all = await this.#standings(await survey.withTroubled(Object.keys(this.#record)), survey, 0)

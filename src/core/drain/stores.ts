@@ -5,6 +5,7 @@ import { isMarked } from '../model/marks.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
 import { awaitsUnseal, type PodRecord } from '../model/pods.ts'
+import { isIgnored } from '../model/terms.ts'
 import { type WorkloadId, withoutKind } from '../model/workload-state.ts'
 import type { Gap } from '../workloads/causes.ts'
 import type { Count } from '../workloads/count.ts'
@@ -16,12 +17,8 @@ import { avoids, isAllowedOn } from '../workloads/room.ts'
 import { skipRemedies } from '../workloads/skip-remedies.ts'
 import { isOnDeadNode } from '../workloads/surroundings.ts'
 import { isDaemonSet, isFinished, isOfOperator, partsOf } from '../workloads/workload.ts'
-import { isNamedIn } from './job-runs.ts'
 import { type KeptPod, repairOf } from './no-comeback.ts'
 import { asWorking } from './ties.ts'
-
-/** How long a drain waits for a member that is not on its way, as a share of `workloads.timeout`. */
-export const PATIENCE_FOR_MEMBER = 0.3
 
 export interface StoreFacts {
   readonly limit: Limit
@@ -50,7 +47,7 @@ export function missingMembers(
   goesWithIt: (other: PodRecord) => boolean,
 ): Gap[] {
   const { id, pods, ready, wanted, oldGaps, gaps } = count
-  const isGivenUp = isNamedIn(drain?.ignore, withoutKind(id)) && !isPrimary(pod)
+  const isGivenUp = isIgnored(id, drain) && !isPrimary(pod)
   if (ready >= wanted || limit.budget !== undefined || isGivenUp || !isOfStore(id, pod, pods, nodes)) return []
   const isAway = ({ name, ready, unschedulable, marks }: NodeRecord): boolean =>
     name !== pod.nodeName && (unschedulable || ready !== 'ready') && !isMarked(marks)

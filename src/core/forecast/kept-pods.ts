@@ -1,13 +1,6 @@
 import { hasOnePodLeft } from '../drain/last-pod.ts'
 import { type KeptPod, mainReason, whyNoComeback } from '../drain/no-comeback.ts'
-import {
-  isOfStore,
-  isOnItsWay,
-  missingMembers,
-  PATIENCE_FOR_MEMBER,
-  type StoreFacts,
-  whyMembersStay,
-} from '../drain/stores.ts'
+import { isOfStore, isOnItsWay, missingMembers, type StoreFacts, whyMembersStay } from '../drain/stores.ts'
 import { type Finding, failingAt, note, refusal, warning, withRemedies } from '../findings/finding.ts'
 import type { Baseline } from '../model/baseline.ts'
 import type { NodeRecord } from '../model/node.ts'
@@ -16,7 +9,15 @@ import type { WorkloadId } from '../model/workload-state.ts'
 import type { Gap } from '../workloads/causes.ts'
 import type { Count } from '../workloads/count.ts'
 import { hasStuckUpdate } from '../workloads/judgement.ts'
-import { brokenSeconds, healthOf, isAvailable, isServing, showsFault, type Timing } from '../workloads/pod-health.ts'
+import {
+  brokenSeconds,
+  healthOf,
+  isAvailable,
+  isServing,
+  outagePatience,
+  showsFault,
+  type Timing,
+} from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { isOnDeadNode, type Surroundings } from '../workloads/surroundings.ts'
 import { byWorkload, isFinished, partsOf } from '../workloads/workload.ts'
@@ -90,7 +91,7 @@ export function memberRefusals(count: Count, drained: ReadonlySet<string>, store
     !!other?.nodeName &&
     !drained.has(other.nodeName) &&
     showsFault(other, around) &&
-    brokenSeconds(other, around) >= 2 * PATIENCE_FOR_MEMBER * around.timeoutSeconds
+    brokenSeconds(other, around) >= 2 * outagePatience(around)
   const kept = whyMembersStay(count, missingElsewhere(pod, count, store).filter(isCertain), store)
   if (kept === null) return []
   const reason = `pod ${podName(pod)} cannot leave ${pod.nodeName}, because ${kept.why}`

@@ -40,12 +40,14 @@ const UNKNOWN = 1
 
 export const WHOLE: Past = { hasBaseline: false, sinceMs: 0, had: UNKNOWN, failedFirst: [], hasFailed: false }
 
+export const AS_IT_IS: Past = { ...WHOLE, before: 'asItIs' }
+
 /** Returns a function that looks up one workload. `createdAtMs` helps only if the baseline cannot list all workloads. */
 export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) => Past {
   const { baseline, evicted } = memory
   const listsAll = baseline !== null && hasRoomForMore(baseline)
   return (id, createdAtMs = 0) => {
-    if (memory.awaitingUndo?.includes(keyOf(id)) || memory.accepted?.includes(id)) return { ...WHOLE, before: 'asItIs' }
+    if (memory.awaitingUndo?.includes(keyOf(id)) || memory.accepted?.includes(id)) return AS_IT_IS
     const [key, known] = [keyOf(id), { evicted: evicted.get(id), hasFailed: hasFailedIn(memory, id) }]
     if (baseline === null || key > (baseline.lastKey ?? key))
       return { ...WHOLE, ...known, before: known.evicted ?? 'asItIs' }

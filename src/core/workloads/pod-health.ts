@@ -46,8 +46,8 @@ export function timingOf({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): Ti
   return { timeoutSeconds, startSeconds: timeoutSeconds / 2, proofSeconds: timeoutSeconds / 20 }
 }
 
-/** A job stops once a workload has been down with a fault for so long. */
-export function patienceSeconds({ timeoutSeconds }: Timing): number {
+/** A job stops once a workload has been down with a fault, or a store has lacked a member, for so many seconds. */
+export function outagePatience({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): number {
   return 0.3 * timeoutSeconds
 }
 

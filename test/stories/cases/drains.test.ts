@@ -164,16 +164,18 @@ describe('the pods of a drained node', () => {
   })
 
   it('stops, and brings a tied server back, if a client fails without it', async () => {
-    const [end] = await playDrains({
+    const [end, named] = await playDrains({
       apps: [
         { ...WEB, uses: { app: 'db', symptom: 'crash' } },
         { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1' },
       ],
-      steps: [W1],
+      steps: [W1, { do: 'drain', asked: { names: ['w-1'], ignore: ['default/web'] }, pause: 600 }],
+      hasNoControl: true,
     })
 
     expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: [], places: { db: ['w-1'] } })
-    expect(end.said).toMatch(/"app":"web"\}\} to workloads.skip/)
+    expect(end.remedies.map(({ spec }) => spec)).toContainEqual({ drainNodes: { ignore: ['default/web'] } })
+    expect(named).toMatchObject({ type: 'done', cordoned: ['w-1'] })
     expect(end.downSeconds.db).toBeLessThan(300)
   })
 
