@@ -1,4 +1,5 @@
 import type { Choice } from '../../api/workloads.ts'
+import { joiningMachines } from '../../core/groups/new-node.ts'
 import { sayNodeWaits } from '../../core/monitoring/shared-reasons.ts'
 import { bounded } from '../../core/text/lists.ts'
 import type { ReadNodes } from '../cluster/facts.ts'
@@ -44,15 +45,24 @@ async function look(input: ChoiceInput, step: Step, readNodes: ReadNodes): Promi
   const decision = await decideBatch(input, step, facts)
   if (!(await hostsConfirm(step, facts.cluster, decision.next)))
     return { why: ['a host has changed since its last read'], atOnce: true }
-  return viewOf(decision)
+  const { record, machines, nodes } = facts.cluster
+  return viewOf(decision, joiningMachines(record.value.groups, machines, nodes))
 }
 
 /** Returns what the workflow gets: the nodes, the workloads that they disturb, and why other nodes wait. */
-async function viewOf({ next, notes, workloads, isHeldBack }: Decision): Promise<Seen<Choice>> {
+async function viewOf({ next, notes, workloads, isHeldBack }: Decision, joining: string[]): Promise<Seen<Choice>> {
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const waits = [...sayNodeWaits(notes), ...(workloads?.notes() ?? []).map((one) => `more nodes wait for ${one}`)]
   const view = { ...next.view, skipped: bounded(skipped), skippedCount: skipped.length, waits }
   const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
-  return { done: { ...next, view, ...(news && { workloads: news }), ...(isHeldBack && { isHeldBack }) } }
+  return {
+    done: {
+      ...next,
+      view,
+      ...(joining.length > 0 && { joining }),
+      ...(news && { workloads: news }),
+      ...(isHeldBack && { isHeldBack }),
+    },
+  }
 }

@@ -1,7 +1,9 @@
+import { matchMachines } from '../cluster/membership.ts'
 import { type Baseline, NO_BASELINE } from '../model/batch.ts'
 import { isBeingDeleted, type Machine } from '../model/machine.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { Offer } from '../model/offer.ts'
+import { addedMachines, type ClusterRecord } from '../model/record.ts'
 import { awaitsTestPod } from './untested-mark.ts'
 
 /** The place of an old node in the queue for the new nodes of its group. */
@@ -10,6 +12,18 @@ export interface SpareTurn {
   readonly taken: readonly string[]
   /** How many old nodes get theirs first. */
   readonly ahead: number
+}
+
+/** Returns the names of the machines that noderoll has added, and that have no Ready node. */
+export function joiningMachines(
+  groups: ClusterRecord['groups'],
+  machines: readonly Machine[],
+  nodes: readonly NodeRecord[],
+): string[] {
+  const added = addedMachines(groups, machines)
+  const ready = nodes.filter((node) => node.ready === 'ready')
+  const joined = new Set([...matchMachines(ready, machines).values()].flat())
+  return machines.filter((machine) => added.has(machine.id) && !joined.has(machine)).map(({ name }) => name)
 }
 
 /** A new node has no state from before the change. The offer of the old nodes takes that place. */
