@@ -7,11 +7,12 @@ import { inDrainOptions } from '../core/text/drain-options.ts'
 import { DeadlineError, withDeadline } from '../ports/deadline.ts'
 import { PortError, portErrorKind } from '../ports/errors.ts'
 import { withSlowReads } from '../ports/slow-reads.ts'
+import { KubernetesApi } from '../providers/kubernetes/client/api.ts'
+import { withPatience } from '../providers/kubernetes/client/patience.ts'
 import { ContextConfig, type Leniency } from '../providers/kubernetes/kubeconfig/context-config.ts'
 import { Credentials } from '../providers/kubernetes/kubeconfig/credentials.ts'
 import { hasOnlyPodLogin, loadKubeConfig } from '../providers/kubernetes/kubeconfig/kubeconfig.ts'
 import { UNVERIFIED } from '../providers/kubernetes/kubeconfig/own-login.ts'
-import { PatientApi } from './patient-api.ts'
 import { readForecast } from './read-forecast.ts'
 import type { Asked } from './selected-nodes.ts'
 
@@ -74,10 +75,12 @@ export async function runCheck(options: CheckOptions): Promise<CheckReport> {
     isDryRun: dryRun === 'server',
   }
   const credentials = new Credentials(access, leniency)
-  const [api, end] = [new PatientApi(access, credentials), new AbortController()]
+  const [api, end] = [new KubernetesApi(access, credentials), new AbortController()]
   try {
     return await withDeadline(CHECK_MS, end.signal, (signal) =>
-      withSlowReads(signal, (patient) => readForecast(api, asked, patient).finally(() => end.abort())),
+      withSlowReads(signal, (patient) =>
+        withPatience(() => readForecast(api, asked, patient)).finally(() => end.abort()),
+      ),
     )
   } catch (cause) {
     if (!(cause instanceof PortError || cause instanceof DeadlineError)) throw cause

@@ -11,6 +11,7 @@ import type { Task } from '../core/model/task.ts'
 import type { World } from '../ports/connections.ts'
 import type { Executions } from '../ports/executions.ts'
 import type { OwnLock } from '../ports/own-lock.ts'
+import { withPatience } from '../providers/kubernetes/client/patience.ts'
 import type { RolloutRequest } from '../spec/schema.ts'
 import { planWith, retryPauseMs, statusWith } from '../worker/direct-steps.ts'
 import { worldOfOneTarget } from '../worker/one-target.ts'
@@ -69,7 +70,7 @@ async function read<T>(asked: Asked, context: ReadContext, steps: (world: World)
   try {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await steps(world)
+        return await withPatience(() => steps(world))
       } catch (error) {
         if (error instanceof NeedsTemporal) throw error
         if (!(error instanceof ApplicationFailure) || error.nonRetryable) throw asError(error, what)

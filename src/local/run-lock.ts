@@ -16,6 +16,7 @@ import { portErrorKind } from '../ports/errors.ts'
 import type { OwnLock } from '../ports/own-lock.ts'
 import type { LeaseRecord, Records, Versioned } from '../ports/records.ts'
 import { KubernetesApi } from '../providers/kubernetes/client/api.ts'
+import { withPatience } from '../providers/kubernetes/client/patience.ts'
 import { kubernetesRecords } from '../providers/kubernetes/records/records.ts'
 
 const REQUEST_MS = 10_000
@@ -46,6 +47,11 @@ export class RunLock implements OwnLock {
     const { signal } = this.#closed
     signal.throwIfAborted()
     return (await answerWithin(limitMs, signal, (within) => this.#read(within)).catch(() => null))?.value ?? null
+  }
+
+  /** For a single read that decides what the command does. */
+  readPatiently(): Promise<Lock | null> {
+    return withPatience(() => this.read())
   }
 
   /** Answers from the last read of the Lease. */

@@ -36,13 +36,13 @@ export class LockDialog {
     session.noderoll.useLock(this.#lock)
   }
 
-  readonly read = (): Promise<Lock | null> => this.#lock.read()
+  readonly read = (): Promise<Lock | null> => this.#lock.readPatiently()
 
   /** Returns the rollout that this command can continue. Ends one that another computer has taken over since. */
   async unfinished(): Promise<Unfinished | null> {
     const unfinished = await this.#session.noderoll.unfinished(this.#request)
     if (unfinished === null) return null
-    await this.#lock.read()
+    await this.read()
     const takeover = this.#lock.takeoverFrom(holderOf(unfinished.rollout))
     if (takeover === undefined) {
       this.describe(unfinished.change ?? '')
@@ -96,7 +96,7 @@ export class LockDialog {
 
   /** In each other case, the plan reports the lock, or why the Lease is unreadable. */
   async #watch(): Promise<void> {
-    const first = await this.#lock.read()
+    const first = await this.read()
     const sign = first?.signOfLife
     if (!first || !sign || (await this.#isKnownHere(first.holder))) return
     const seconds = sign.silentAfterSeconds
@@ -114,7 +114,7 @@ export class LockDialog {
       const why = `the API server did not respond for ${seconds} s without a break`
       throw new NoderollError('unreachable', `could not watch the lock: ${why}; repeat the command later`)
     } else {
-      const alive = (await this.#lock.read())?.signOfLife
+      const alive = (await this.read())?.signOfLife
       if (alive === undefined) return
       const fix = 'Wait until it has ended, or stop it there. Nothing was changed'
       throw new NoderollError('busy', `the rollout of ${sayOwner(alive)} is still running. ${fix}`)

@@ -5,6 +5,7 @@ import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline
 import { PortError, portErrorKind } from '../../ports/errors.ts'
 import { withSlowReads } from '../../ports/slow-reads.ts'
 import { KubernetesApi } from '../../providers/kubernetes/client/api.ts'
+import { withPatience } from '../../providers/kubernetes/client/patience.ts'
 import { kubernetesCluster } from '../../providers/kubernetes/cluster.ts'
 import { ownLogin } from '../../providers/kubernetes/kubeconfig/own-login.ts'
 import { kubernetesRecords } from '../../providers/kubernetes/records/records.ts'
@@ -22,7 +23,7 @@ export async function readCluster<T>(
   const kubernetes = { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
   try {
     return await withDeadline(READ_MS, new AbortController().signal, (signal) =>
-      withSlowReads(signal, (patient) => read(kubernetes, patient)),
+      withSlowReads(signal, (patient) => withPatience(() => read(kubernetes, patient))),
     )
   } catch (cause) {
     if (!(cause instanceof PortError || cause instanceof DeadlineError)) throw cause

@@ -10,6 +10,7 @@ const REVIEW = z.object({ status: z.object({ allowed: z.boolean() }) })
 export async function isAllowed(api: KubernetesApi, asked: Permission, signal: AbortSignal): Promise<boolean | null> {
   const doing = `check the permission to ${asked.verb} ${asked.resource}`
   const body = { apiVersion: API, kind: 'SelfSubjectAccessReview', spec: { resourceAttributes: asked } }
-  const answer = await api.call({ doing, method: 'POST', path: `/apis/${API}/selfsubjectaccessreviews`, body }, signal)
+  const path = `/apis/${API}/selfsubjectaccessreviews`
+  const answer = await api.call({ doing, method: 'POST', onlyAsks: true, path, body }, signal)
   return [403, 404, 405].includes(answer.code) ? null : objectIn(answer, REVIEW, doing).status.allowed
 }

@@ -8,6 +8,7 @@ import { allowsSlowReads } from '../../../ports/slow-reads.ts'
 import { type Credentials, credentialsFor, type Session } from '../kubeconfig/credentials.ts'
 import { type Answer, type Call, PATIENCE_MS, REQUEST_MS } from './call.ts'
 import { answerError, type Failure, failureOf, isForbiddenByRules, noAnswerError, sayWhy } from './errors.ts'
+import { hasPatience, repeatRead } from './patience.ts'
 import { readAnswer, TooLargeError } from './read-answer.ts'
 import { type TimeLimit, withTimeLimit } from './time-limit.ts'
 
@@ -34,6 +35,7 @@ export class KubernetesApi {
   /** Missing permissions, and the time until which noderoll remembers each of them (monotonic milliseconds). */
   readonly #believedUntilMs = new Map<string, number>()
   #wasAccepted = false
+  #hasAnswered = false
 
   constructor(access: KubernetesAccess, credentials: Credentials = credentialsFor(access)) {
     this.#credentials = credentials
@@ -41,6 +43,15 @@ export class KubernetesApi {
 
   /** Sends a request. Throws a `PortError` if no API server responds, or if no server has a trusted certificate. */
   async call(call: Call, signal: AbortSignal): Promise<Answer> {
+    if (!hasPatience()) return await this.#call(call, signal)
+    // The time limit of a request is shorter than that of a credential plugin.
+    await unlessAborted(this.#credentials.session(), signal)
+    const send = (): Promise<Answer> => this.#call(call, signal)
+    const onlyReads = call.method === undefined || call.onlyAsks
+    return await (onlyReads ? repeatRead(send, () => this.#hasAnswered, signal) : send())
+  }
+
+  async #call(call: Call, signal: AbortSignal): Promise<Answer> {
     // A takeover of the Lease relies on the time limit of writes.
     const isPatient = call.method === undefined && allowsSlowReads(signal)
     return await withTimeLimit(isPatient, signal, async (within) => {
@@ -82,6 +93,7 @@ export class KubernetesApi {
   async #once(call: Call, within: TimeLimit, only?: string): Promise<Answer> {
     const take: Take<Answer> = (response, server) => readAnswer(response, server, within)
     const answer = await this.#inTurn(call, within.signal, take, only)
+    this.#hasAnswered = true
     if (answer.code < 300) this.#wasAccepted = true
     return answer
   }

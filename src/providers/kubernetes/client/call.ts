@@ -15,6 +15,8 @@ export interface Call {
   readonly doing: string
   /** Without a method, the request only reads (GET). noderoll can then repeat it on another API server. */
   readonly method?: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+  /** Set if the request changes nothing, despite its method. */
+  readonly onlyAsks?: true
   readonly path: string
   readonly query?: Readonly<Record<string, string>>
   readonly body?: unknown
