@@ -5,10 +5,14 @@ const PREFLIGHT_SECONDS = 300
 
 const times = rolloutSchema.pick({ drain: true, changeReserve: true, batchTimeout: true }).strip()
 
-/** Adds `batchTimeout` to a request if its default is too short for the drain. */
+/**
+ * Lengthens a `batchTimeout` that is too short for the drain, so that the advice to increase `drain.timeout` needs no
+ * second change. A written one gives way only to a written `drain.timeout`.
+ */
 export function withBatchTimeout(request: unknown): unknown {
   const { data } = times.safeParse(request)
-  if (data === undefined || Object(request).batchTimeout !== undefined) return request
+  const { batchTimeout, drain } = Object(request)
+  if (data === undefined || (batchTimeout !== undefined && drain?.timeout === undefined)) return request
   const least = data.drain.timeout + data.changeReserve
   return least <= data.batchTimeout ? request : { ...Object(request), batchTimeout: least + PREFLIGHT_SECONDS }
 }

@@ -208,7 +208,8 @@ export const rolloutSchema = z.strictObject({
     .prefault(1800)
     .describe(
       'time limit of a node from its preflight until its machine is stopped. Must be at least drain.timeout plus ' +
-        'changeReserve. If the default is too short, it becomes their sum plus 5m',
+        'changeReserve. It becomes their sum plus 5m if its default is too short, or if the spec sets a drain.timeout ' +
+        'that needs more',
     ),
   changeReserve: duration(1)
     .prefault(600)

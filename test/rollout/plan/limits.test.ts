@@ -17,7 +17,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
 
     const end = await bed.roll({
       ...TO_LARGE,
-      drain: { timeout: '50s' },
+      drain: {},
       changeReserve: '15s',
       batchTimeout: '60s',
     })
@@ -26,7 +26,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
       kind: 'failed',
       type: 'InvalidSpec',
       message: expect.stringContaining(
-        'batchTimeout: must be at least drain.timeout (50 s) plus changeReserve (15 s), not 60 s; write at least 65s',
+        'batchTimeout: must be at least drain.timeout (900 s) plus changeReserve (15 s), not 60 s; write at least 915s',
       ),
     })
     await bed.kube.audit.settled()

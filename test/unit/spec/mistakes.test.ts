@@ -17,7 +17,6 @@ it.each<[string, object, string[]]>([
       pools: { control: { maxUnavailable: 1 } },
       machines: { provider: 'gcp' },
       batchTimeout: '10m',
-      drain: { timeout: '15m' },
     },
     [
       'startStopped: ',
@@ -51,7 +50,7 @@ it.each<[string, object, string[]]>([
   ],
   [
     'CKS-19 a batchTimeout that is too short for the drain and the change',
-    { batchTimeout: '20m', drain: { timeout: '15m' }, changeReserve: '10m' },
+    { batchTimeout: '20m', changeReserve: '10m' },
     [
       'batchTimeout: must be at least drain.timeout (900 s) plus changeReserve (600 s), not 1200 s; write at least 1500s',
     ],
