@@ -51,7 +51,7 @@ export async function run(request: RolloutRequest, options: RunOptions & RecordO
   sayFirstLine(request, options.output)
   const { runRollout } = await import('./session/run-rollout.ts')
   const { RunRecord } = await import('./session/run-record.ts')
-  const { explainingFailure } = await import('./session/explain-failure.ts')
+  const { explainingFailure, withNodesAtFullDisk } = await import('./session/explain-failure.ts')
   const { EarlyPlan } = await import('./session/early-plan.ts')
   const { DrainQueue } = await import('./session/drain-queue.ts')
   const [record, early, queue] = [new RunRecord(request, options), new EarlyPlan(), new DrainQueue(request, options)]
@@ -62,7 +62,9 @@ export async function run(request: RolloutRequest, options: RunOptions & RecordO
       ),
     )
   const plan = (context: CommandContext): void => void (options.continue || early.begin(request, context))
-  return record.around(() => queue.inTurn(() => connectedLocally(options, roll, 'yes', plan)))
+  return record.around(() =>
+    withNodesAtFullDisk(request, () => queue.inTurn(() => connectedLocally(options, roll, 'yes', plan))),
+  )
 }
 
 function addPath(path: string, others: readonly string[] = []): string[] {

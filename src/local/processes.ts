@@ -41,6 +41,8 @@ function tryLock(path: string): boolean {
     writeFileSync(path, String(process.pid), { flag: 'wx' })
     return true
   } catch (error) {
+    // A full disk still creates the file. Empty, it would hold up the next command until it is stale.
+    if ((error as NodeJS.ErrnoException).syscall === 'write') rmSync(path, { force: true })
     if (!hasCode(error, 'EEXIST')) throw error
   }
   const holder = textIfExists(path)
@@ -68,6 +70,6 @@ function textIfExists(path: string): string {
   }
 }
 
-function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
   return codes.includes((error as NodeJS.ErrnoException).code ?? '')
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConnectionSettings } from '../client/connection-settings.ts'
 import { type DevServer, LOOPBACK, runningDevServer, startDevServer } from './dev-server.ts'
+import { FullDisk, hasFilledItsDisk, isOfFullDisk } from './full-disk.ts'
 import { isAlive, stopProcess, withFileLock } from './processes.ts'
 import { createPrivateFolder } from './state-folder.ts'
 
@@ -43,19 +44,27 @@ export async function withSharedServer<T>(use: ServerUse, act: (server: DevServe
       writeFileSync(me, '')
       return (await runningDevServer(folder)) ?? startDevServer(folder, await use.program(), use.meanwhile)
     })
-  let server = await enter()
+  const explain = (error: unknown): never => {
+    throw isOfFullDisk(error) || hasFilledItsDisk(folder, error) ? new FullDisk(folder, error) : error
+  }
+  let server = await enter().catch(explain)
   const over = new AbortController()
   const watching = restartAfterCrash()
   try {
-    return await act(server)
+    return await act(server).catch(explain)
   } finally {
     over.abort()
     await watching
-    await withFileLock(lock, async () => {
-      rmSync(me, { force: true })
-      for (const pid of readdirSync(users)) if (!isAlive(Number(pid))) rmSync(join(users, pid))
-      if (readdirSync(users).length === 0) await stopProcess(server.pid)
-    })
+    await withFileLock(lock, leave)
+      // No other command gets the lock on a full disk either.
+      .catch((error: unknown) => (isOfFullDisk(error) ? leave() : Promise.reject(error)))
+      .catch((error: Error) => use.note(`could not stop the local Temporal server: ${error.message}`))
+  }
+
+  async function leave(): Promise<void> {
+    rmSync(me, { force: true })
+    for (const pid of readdirSync(users)) if (!isAlive(Number(pid))) rmSync(join(users, pid), { force: true })
+    if (readdirSync(users).length === 0) await stopProcess(server.pid)
   }
 
   /** Without the server, a stopped machine would stay off. */
