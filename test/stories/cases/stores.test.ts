@@ -180,6 +180,8 @@ describe('a resize', () => {
 
     expect(first).toMatchObject({ type: 'DrainBlocked', changed: ['w-3'], fewest: { db: 2 }, cordoned: [] })
     expect(first?.seconds).toBeLessThan(600)
+    expect(codesOf(first)).toContain('memberMissing')
+    expect(codesOf(first)).not.toContain('oldDamage')
     expect(second).toMatchObject({ type: 'done', changed: THREE })
   })
 
