@@ -66,7 +66,7 @@ export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget
     ...(drain.unavoidable
       ? []
       : [
-          ...forEndingPods(pods, drain.policy, drain.isOnlyDrain),
+          ...forEndingPods(pods, drain.policy),
           ...forFailedStops(drain),
           ...forDenials(drain),
           ...forPacedPods(drain),

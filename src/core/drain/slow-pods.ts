@@ -12,19 +12,19 @@ export function graceSecondsOf(pod: PodRecord, policy: DrainPolicy): number {
 }
 
 /** The pod may go last, so the rest of the drain keeps its time. */
-export function timeForGrace(pod: PodRecord, policy: DrainPolicy, isOnlyDrain = false): Remedy {
+export function timeForGrace(pod: PodRecord, policy: DrainPolicy): Remedy {
   const seconds = graceSecondsOf(pod, policy)
   const timeout = `${Math.ceil(policy.timeoutSeconds + seconds)}s`
   return {
     kind: 'wait',
-    text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s)${isOnlyDrain ? '' : ', and batchTimeout if it is set'}`,
+    text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s)`,
     spec: { drain: { timeout } },
     isCure: true,
   }
 }
 
 /** Returns the remedies for the pods that have not ended in time. */
-export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy, isOnlyDrain = false): Remedy[] {
+export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): Remedy[] {
   const [slowest] = pods
     .filter((pod) => pod.overdueSeconds === 0 && graceSecondsOf(pod, policy) > 0)
     .sort((a, b) => graceSecondsOf(b, policy) - graceSecondsOf(a, policy))
@@ -50,7 +50,7 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy, i
   ]
   return [
     ...forOverduePods(pods, policy),
-    ...(slowest ? [timeForGrace(slowest, policy, isOnlyDrain)] : []),
+    ...(slowest ? [timeForGrace(slowest, policy)] : []),
     ...(jobs.length > 0 ? forJobs.filter((one) => one !== false) : []),
   ]
 }
