@@ -1,21 +1,29 @@
+import type { Pace } from '../../core/drain/pace.ts'
 import { type Figures, newRecords, standInsFor } from '../../core/drain/progress.ts'
+import type { PodRecord } from '../../core/model/pods.ts'
 import { timingOf } from '../../core/workloads/pod-health.ts'
 import type { Step } from '../run/define-step.ts'
-import type { DrainInput } from './drain-context.ts'
-import type { NodePods } from './node-pods.ts'
 
 const COUNT_AGAIN_MS = 1_000
+
+interface TimedDrain {
+  readonly limitSeconds: number
+  readonly pace?: Pace | undefined
+}
+
+/** The pods that the step has found on its node. */
+type FirstPods = Readonly<Record<'gone' | 'remaining', readonly PodRecord[]>>
 
 /** The time limit of a drain begins again with each progress. A step lasts two such limits at most. */
 export class DrainClock {
   readonly #step: Step
-  readonly #input: DrainInput
+  readonly #input: TimedDrain
   readonly #isFinal: boolean
   #records: Figures | undefined
   #advancedAtMs: number
   #countedAtMs = Number.NEGATIVE_INFINITY
 
-  constructor(step: Step, input: DrainInput, isFinal: boolean) {
+  constructor(step: Step, input: TimedDrain, isFinal: boolean) {
     this.#step = step
     this.#input = input
     this.#isFinal = isFinal
@@ -33,7 +41,7 @@ export class DrainClock {
   }
 
   /** `ofOthers`: how many moves all drains have begun, while this one waits for them. */
-  async note(own: Pick<NodePods, 'gone' | 'remaining'>, ofOthers: number): Promise<void> {
+  async note(own: FirstPods, ofOthers: number): Promise<void> {
     const [{ connections, attempt }, { pace }] = [this.#step, this.#input]
     const nowMs = attempt.sinceScheduledMs()
     if (this.#isFinal || (nowMs - this.#countedAtMs < COUNT_AGAIN_MS && nowMs < this.endSeconds * 1000)) return

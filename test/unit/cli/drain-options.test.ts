@@ -34,6 +34,7 @@ it.each<[string, object]>([
   ['w-1 --accept-pending', { job: { drain: { withoutRoom: 'acceptPending' } } }],
   ['w-1 --grace-period=0', { drain: { gracePeriodSeconds: 0 } }],
   ['w-1 --grace-period=-1', { drain: { gracePeriodSeconds: null } }],
+  ['w-1 --ignore shop/db', { job: { drain: { ignore: ['shop/db'] } } }],
   ['w-1 --timeout 1m30s', { drain: { timeoutSeconds: 90, isTimeoutFinal: true } }],
   ['w-1 --timeout 0', { drain: { timeoutSeconds: 365 * 86_400 } }],
   ['w-1 --timeout 0s', { drain: { timeoutSeconds: 365 * 86_400 } }],
