@@ -13,7 +13,7 @@ export const workloads = z
     timeout: duration(1)
       .prefault(DEFAULT_POLICY.timeoutSeconds)
       .describe(
-        'how long noderoll waits for a workload to recover before it stops the rollout. Workloads prove a change by staying available for a twentieth of this time',
+        'how long noderoll waits for a workload to recover before it stops the rollout. One with a fault gets 0.3 of this time if it is down, and 0.6 if it still serves. Workloads prove a change by staying available for a twentieth of this time',
       ),
     maxUnavailable: maxUnavailable
       .refine((limit) => limit.count !== 0, 'must be at least 1, because a drain evicts pods')
@@ -26,7 +26,7 @@ export const workloads = z
       .boolean()
       .default(true)
       .describe(
-        'before a rollout fails, evict the pods that fail on changed nodes, so that unchanged nodes run them. false leaves these pods and their logs, and gives a crash loop the whole timeout',
+        'before a rollout fails, evict the pods that fail on changed nodes, so that unchanged nodes run them. false leaves these pods and their logs, and gives each fault the whole timeout',
       ),
     skip: z
       .array(podSelector)
