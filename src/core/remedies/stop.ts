@@ -76,7 +76,6 @@ export function stopOf(ended: Ended): Stop {
   const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
   const more = further.length > 0 ? [`And ${counted(further.length, 'more failure')}.`] : []
   const before = applications?.downBefore?.map(withoutKind) ?? []
-  const suspects = applications?.podsOnSuspectNodes ?? []
   // A stored account lacks most outages.
   const outages = applications && age === undefined ? outageLines(applications) : []
   return {
@@ -88,7 +87,6 @@ export function stopOf(ended: Ended): Stop {
     ].filter(({ lines }) => lines.length > 0),
     details: [
       ...further,
-      ...(suspects.length > 0 ? [`Still on ${wordsFor(ended).changed} nodes: ${sayNames(suspects, 5)}.`] : []),
       ...(before.length > 0 ? [`Down, but not since this ${wordsFor(ended).change}: ${sayNames(before)}.`] : []),
       ...union(causes.flatMap(({ state }) => (state && isStateDetail && !ended.drain ? `State: ${state}.` : []))),
       ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),
@@ -144,7 +142,7 @@ function stateOf({ applications, failed = [], undone, age, drain }: Ended): Pick
 }
 
 function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended: Ended): Stop['parts'] {
-  const { undone, change, applications, openChanges = [] } = ended
+  const { undone, change, openChanges = [] } = ended
   const areUndone = openChanges.length > 0 && openChanges.every(({ isUndone }) => isUndone)
   const isUndo = ended.isUndo ?? (undone !== undefined || change?.isUndo === true || areUndone)
   const reached = [...changed.names, ...begun.names]
@@ -156,7 +154,7 @@ function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended:
     ended.deleted && `Deleted: ${saySome(ended.deleted)}.`,
     off.count > 0 && `Off: ${saySome(off)}.`,
     cordoned.count > 0 && `Cordoned: ${saySome(cordoned)}.`,
-    ...avoidedIn(applications),
+    ...saySuspects(ended),
   ]
   return [
     { label: isUndo ? 'Undone' : 'Changed', lines: [sentences.filter(Boolean).join(' ')] },
@@ -164,14 +162,18 @@ function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended:
   ]
 }
 
-function avoidedIn(applications: Ended['applications']): string[] {
-  const avoided = applications?.avoidedNodes ?? []
-  return avoided.length > 0 ? [`New pods avoid ${sayNames(avoided, 3)}.`] : []
+function saySuspects(ended: Ended): string[] {
+  const { avoidedNodes: avoided = [], podsOnSuspectNodes: pods = [] } = ended.applications ?? {}
+  return [
+    ...(avoided.length > 0 ? [`New pods avoid ${sayNames(avoided, 3)}.`] : []),
+    ...(pods.length > 0 ? [`Still on ${wordsFor(ended).changed} nodes: ${sayNames(pods, 2)}.`] : []),
+  ]
 }
 
 /** An undo has closed the change, or the account is missing, as after a failed cleanup. */
-function ofThisRollout({ done, undone, drain, applications }: Ended): Stop['parts'] {
-  if (drain) return [{ label: 'Emptied', lines: [[sayEmptied(drain), ...avoidedIn(applications)].join(' ')] }]
+function ofThisRollout(ended: Ended): Stop['parts'] {
+  const { done, undone, drain } = ended
+  if (drain) return [{ label: 'Emptied', lines: [[sayEmptied(drain), ...saySuspects(ended)].join(' ')] }]
   const nodes = undone ?? done
   return nodes?.count ? [{ label: undone ? 'Undone' : 'Done', lines: [`${saySome(nodes)} (in this rollout).`] }] : []
 }

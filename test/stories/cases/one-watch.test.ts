@@ -8,7 +8,7 @@ import { DNS } from '../draw-test-pod.ts'
 import { PATCHED } from '../sizes.ts'
 import type { App, BadChange, End, Story } from '../story.ts'
 
-type Told = Pick<End, 'type' | 'said' | 'downSeconds'> & { readonly isUp: boolean }
+type Told = Pick<End, 'type' | 'said' | 'downSeconds' | 'fewest'> & { readonly isUp: boolean }
 type Fault = Pick<Story, 'apps' | 'bad' | 'life'>
 
 const SAME_SECONDS = 60
@@ -104,4 +104,11 @@ describe.each(SYMPTOMS)('%s', (_, fault, app, mostSeconds, end) => {
     const [least, most] = [Math.min(...Object.values(down)), Math.max(...Object.values(down))]
     expect(most, JSON.stringify(down)).toBeLessThanOrEqual(Math.min(mostSeconds, least + SAME_SECONDS))
   })
+})
+
+it.each(Object.entries(JOBS))('a %s takes no further member of a store while one is missing', async (_, run) => {
+  const store: App = { name: 'store', kind: 'StatefulSet', on: ['w-2', 'w-3', 'w-4'], quorum: true }
+  const end = await run({ apps: [store], life: [{ what: 'broken place', at: -60 }] })
+
+  expect(end).toMatchObject({ type: 'DrainBlocked', fewest: { store: 2 } })
 })
