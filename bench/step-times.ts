@@ -8,7 +8,8 @@ export async function printStepTimes(client: Client, workflowId: string): Promis
   for (const { eventTime, activityTaskCompletedEventAttributes: completed } of events) {
     const scheduled = completed && events[Number(completed.scheduledEventId) - 1]
     const name = scheduled?.activityTaskScheduledEventAttributes?.activityType?.name
-    if (name) totals.set(name, (totals.get(name) ?? 0) + tsToMs(eventTime) - tsToMs(scheduled?.eventTime))
+    if (name && name !== 'watchWorkloads')
+      totals.set(name, (totals.get(name) ?? 0) + tsToMs(eventTime) - tsToMs(scheduled?.eventTime))
   }
   const slowest = [...totals].sort(([, a], [, b]) => b - a)
   console.error(slowest.map(([name, ms]) => `${name} ${(ms / 1000).toFixed(1)} s`).join(', '))

@@ -87,7 +87,7 @@ const SCHEDULED = 1
 
 /** Each step passes through the task queue. It lacks a worker only if the workflow then stands still. */
 function stepOf({ raw }: WorkflowExecutionDescription, stillMs: number): PendingStep | null {
-  const [pending] = raw.pendingActivities ?? []
+  const pending = raw.pendingActivities?.find(({ activityType }) => activityType?.name !== 'watchWorkloads')
   if (pending === undefined) return null
   const name = pending.activityType?.name ?? 'unknown'
   const failed = pending.lastFailure?.message

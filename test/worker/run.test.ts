@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ConnectionSettings } from '../../src/client/connection-settings.ts'
 import { connect } from '../../src/worker/connect.ts'
 import { TEST_ACCESS } from '../support/rollout/access.ts'
+import { pendingStep } from '../support/rollout/batch-history.ts'
 import { CommandBed, type CommandProcess } from '../support/rollout/command.ts'
 import { freePort } from '../support/run/ports.ts'
 import { stubSpec } from '../support/temporal/stub-worker.ts'
@@ -166,8 +167,7 @@ describe('the noderoll worker process', () => {
     worker.signal('SIGTERM')
     expect(await worker.ended).toMatchObject({ code: 0 })
 
-    const { raw } = await handle.describe()
-    const [pending] = raw.pendingActivities ?? []
+    const pending = await pendingStep(handle)
     expect(pending?.lastFailure?.message).toBeTruthy()
     expect(pending?.lastWorkerIdentity).toContain(`${worker.pid}@`)
     expect(entries(worker).at(-1)).toMatchObject({ message: 'Worker stopped' })

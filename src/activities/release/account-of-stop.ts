@@ -1,5 +1,6 @@
 import type { Concluded, ReleaseInput } from '../../api/activities.ts'
 import { changedNodesOf } from '../../core/change/changed-nodes.ts'
+import { sayDown } from '../../core/change/verdict.ts'
 import { type Change, failureIdOf, union } from '../../core/model/change.ts'
 import type { LastStop } from '../../core/model/last-stop.ts'
 import type { PooledMachine } from '../../core/model/member.ts'
@@ -10,12 +11,13 @@ import { bounded } from '../../core/text/lists.ts'
 
 /** Joins what the workflow knows of its failure with what the final cleanup has found. A harmless cancel has no account. */
 export function accountOfStop(
-  { stop, rollout }: ReleaseInput,
+  input: ReleaseInput,
   { changes = [] }: ClusterRecord,
   worked: readonly Change[],
   members: readonly PooledMachine[],
-  { outages: news, aftermath = {} }: Pick<Concluded, 'outages' | 'aftermath'>,
+  { outages: news, aftermath = {}, unexcused = [] }: Pick<Concluded, 'outages' | 'aftermath' | 'unexcused'>,
 ): LastStop | undefined {
+  const { rollout, stop = deniedStop(input, unexcused) } = input
   if (stop === undefined) return undefined
   const { failed, remedies, outages, aim } = stop
   const earlier = news && outages && { ...news, isPartial: outages.isPartial === true, workloads: outages.workloads }
@@ -34,6 +36,13 @@ export function accountOfStop(
     ...(changedNodes.length > 0 && { changedNodes }),
     ...(remedies?.length && { remedies }),
   }
+}
+
+/** The workflow has seen no failure if only the verdict has found one. */
+function deniedStop({ target }: ReleaseInput, unexcused: readonly string[]): ReleaseInput['stop'] {
+  const [reason] = sayDown(unexcused)
+  if (reason === undefined) return undefined
+  return { failed: [{ node: target.cluster, type: 'WorkloadsUnhealthy', reason }] }
 }
 
 /** Notes the outages of this rollout in its changes, for the account of a later attempt. */

@@ -5,7 +5,7 @@ import { avoidedAmong } from '../../core/marks/avoid.ts'
 import type { Aftermath, FailedPod, NotedPod, PodFailure } from '../../core/model/applications.ts'
 import type { Change } from '../../core/model/change.ts'
 import { acceptedWorkloads, failureIdOf, union } from '../../core/model/change.ts'
-import { drainAmong } from '../../core/model/node-drain.ts'
+import { drainAmong, hasNoMachines } from '../../core/model/node-drain.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import { isIgnored, termsOf } from '../../core/model/terms.ts'
 import type { WorkloadId } from '../../core/model/workload-state.ts'
@@ -75,7 +75,14 @@ async function readOnce(step: Step, input: ReleaseInput, applications: Watched, 
   const failing = failures.failedPods?.map(({ workload }) => workload) ?? []
   const seen = outages?.workloads.map(({ workload }) => workload) ?? []
   // An acceptance or a rest makes an outage a part of the baseline.
-  const known = union(earlierOutages, applications.wereDown ?? [], seen, failing, failedIn(changed.changes))
+  const known = union(
+    leftDown(step, facts),
+    earlierOutages,
+    applications.wereDown ?? [],
+    seen,
+    failing,
+    failedIn(changed.changes),
+  )
   const isNew = (id: WorkloadId): boolean =>
     (changed.baseline === null && !isDone) || known.includes(id) || workingAtBaseline(id, changed.baseline) > 0
   const wanting = isWhole ? listed : pods.outages().spans.map(({ id, isOpen }) => ({ id, wanted: Number(isOpen) }))
@@ -107,6 +114,11 @@ async function withoutExcuse(
   const isAccepted = (id: WorkloadId): boolean =>
     named.includes(id) || isIgnored(id, drain) || (hasAcceptance && workingAtBaseline(id, baseline) === 0)
   return bounded(unexcused(down, { ...termsOf(drain), pods, isAccepted }))
+}
+
+/** The change of a drain ends with its stop. Its retry still answers for what that has left down. */
+function leftDown({ target }: Step, { record }: ClusterFacts): readonly WorkloadId[] {
+  return (hasNoMachines(target) && record.value.lastStop?.applications?.down) || []
 }
 
 function failedIn(changes: readonly Change[]): WorkloadId[] {

@@ -45,7 +45,10 @@ export function noWorkerAfter(seconds: number, nodes: readonly string[]): Broken
 /** Without an occasion, several waits in a row have ended, and no node could begin after them. */
 export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occasion: Occasion | null): Broken {
   const what = occasion ? `did not recover within ${seconds} s (workloads.timeout)` : 'fail again after each recovery'
-  const kept = occasion?.kind === 'beforeDeletion' ? '. noderoll keeps the old machine, because they may need it' : ''
+  const kept =
+    occasion?.kind === 'beforeDeletion' && harmed[0]?.around.nodesReturn
+      ? '. noderoll keeps the old machine, because they may need it'
+      : ''
   const mayBeSlow = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.hasFailed && !pod?.crash))
   const remedies: Remedy[] = [
     ...forKnownCauses(harmed),

@@ -1,8 +1,12 @@
+import { owedByLastDrain } from '../../core/account/of-drain.ts'
 import { isOwn } from '../../core/change/events.ts'
+import { rolesIn } from '../../core/cluster/drain-roles.ts'
 import { workingAtBaseline } from '../../core/drain/last-pod.ts'
 import type { Baseline } from '../../core/model/baseline.ts'
 import type { Change } from '../../core/model/change.ts'
+import { drainAmong } from '../../core/model/node-drain.ts'
 import type { ClusterRecord } from '../../core/model/record.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
 import { withNotedOutages } from '../../core/outages/outage-sums.ts'
 import { beforeUndo } from '../../core/workloads/awaiting-undo.ts'
 import {
@@ -53,7 +57,22 @@ export async function takeBaseline(
 ): Promise<Baseline> {
   const empty = emptyBaseline(new Date().toISOString(), 0)
   const { judged, ...now } = await judgeAll(step, empty, known)
-  return storeBaseline(step, changes, withFirstLook({ ...empty, ...now }, judged, changes))
+  const owed = await readOwed(step, judged, changes)
+  return storeBaseline(step, changes, withFirstLook({ ...empty, ...now }, judged, changes, owed))
+}
+
+/** In a loop of drains, nothing else would see that a pod has not survived the maintenance of its node. */
+async function readOwed(
+  { connections, attempt }: Step,
+  judged: readonly Judged[],
+  changes: readonly Change[],
+): Promise<WorkloadId[]> {
+  const drain = drainAmong(changes)
+  const down = drain ? judged.filter(({ ready }) => ready === 0).map(({ id }) => id) : []
+  if (drain === undefined || down.length === 0) return []
+  const { lastDrain } = (await connections.records.read(attempt.signal)).value
+  const nodes = await connections.cluster.recentNodes(attempt.signal)
+  return owedByLastDrain(lastDrain, nodes, rolesIn(nodes, drain).sources).filter((id) => down.includes(id))
 }
 
 /** Returns a warning for each workload whose damage becomes old. */

@@ -32,6 +32,18 @@ export function leftFailing(earlier: DrainAccount | null | undefined, sources: r
   return isRetry ? union(earlier?.failing?.map(({ workload }) => workload) ?? []) : []
 }
 
+/** Returns the workloads that have waited for the nodes of the last drain, once those are back. A drain of the same may repair them. */
+export function owedByLastDrain(
+  last: DrainAccount | null | undefined,
+  nodes: readonly NodeRecord[],
+  sources: readonly NodeRecord[],
+): readonly WorkloadId[] {
+  const own = nodes.filter(({ name }) => last?.nodes.names.includes(name))
+  return own.length > 0 && own.every((node) => !node.unschedulable && !sources.includes(node))
+    ? (last?.waiting ?? [])
+    : []
+}
+
 export function failingAmong(ids: readonly WorkloadId[], pods: PodLookup, timing: Timing): readonly FailingPod[] {
   const fails = (pod: PodRecord): boolean =>
     pod.nodeName !== null && !pod.terminating && !belongsToNode(pod) && healthOf(pod, timing) === 'failing'

@@ -17,7 +17,7 @@ export interface DownSpan {
   readonly isOpen: boolean
   /** True if the watch has begun during it, so that the workload may never have run. */
   readonly wasFound: boolean
-  /** The node of its last serving pod. */
+  /** The node of its last serving pod, or of any pod if it was found. */
   readonly node?: string | undefined
   /** During this time, it looked like a scaling to 0. */
   readonly doubted?: { readonly fromMs: number; readonly toMs: number }
@@ -57,8 +57,13 @@ export class OutageLog {
     if (this.#sinceMs !== null) return
     this.#sinceMs = atMs
     for (const pod of pods) this.#count(pod, 1)
-    for (const state of this.#states.values())
-      if (state.serving === 0 && state.wanted > 0) state.down = { fromMs: atMs, wasFound: true }
+    for (const pod of pods) {
+      const state = isFinished(pod)
+        ? undefined
+        : this.#states.get(this.#returning.get(pod.uid) ?? servedWorkload(pod) ?? '')
+      if (state && state.serving === 0 && state.wanted > 0)
+        state.down ??= { fromMs: atMs, wasFound: true, node: pod.nodeName ?? undefined }
+    }
   }
 
   /** The watch has heard nothing since this time. */

@@ -12,8 +12,7 @@ export function downInSoak(
   soakAtMs: number,
   readyNodes: ReadonlySet<string>,
 ): WorkloadId[] {
-  const seen = spans.filter(({ wasFound }) => !wasFound)
-  const calmAtMs = Math.max(soakAtMs, ...seen.flatMap(({ fromMs, toMs }) => (fromMs < soakAtMs ? toMs : [])))
-  const own = seen.filter(({ fromMs, node = '' }) => fromMs > calmAtMs && readyNodes.has(node))
+  const calmAtMs = Math.max(soakAtMs, ...spans.flatMap(({ fromMs, toMs }) => (fromMs < soakAtMs ? toMs : [])))
+  const own = spans.filter(({ fromMs, node = '' }) => fromMs > calmAtMs && readyNodes.has(node))
   return [...new Set(own.map(({ id }) => id))]
 }

@@ -1,7 +1,7 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.ts'
 import { type Remedy, risky } from '../findings/remedy.ts'
 import { asSpecSelector, isSealed } from '../model/pods.ts'
-import { withoutKind } from '../model/workload-state.ts'
+import { type WorkloadId, withoutKind } from '../model/workload-state.ts'
 import { sayNames } from '../text/lists.ts'
 import type { Count } from './count.ts'
 import { isPrimary } from './primaries.ts'
@@ -17,18 +17,22 @@ export function skipRemedies(
   if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
   // Without its pace, a drain would evict a primary whose replica is down, or seal the other pods too.
   if (harmed.some(({ available, pods }) => available.some(isPrimary) || pods.some(isSealed))) return []
-  const [skip, ignore] = [harmed.map(selectorOf), harmed.map(({ id }) => withoutKind(id))]
-  const way = harmed[0]?.around.accepts
-    ? {
-        text: `${purpose}, use ${ignore.map((name) => `drainNodes.ignore ${name}`).join(' ')}`,
-        spec: { drainNodes: { ignore } },
-      }
-    : {
-        text: `${purpose}, add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`,
-        spec: { workloads: { skip } },
-      }
-  const remedy = risky('relax', { ...way, risk: `${sayNames(harmed.map(({ id }) => id))} can stay down, unnoticed` })
+  const [ids, skip] = [harmed.map(({ id }) => id), harmed.map(selectorOf)]
+  const text = `${purpose}, add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  const remedy = harmed[0]?.around.accepts
+    ? ignoring(ids, purpose)
+    : risky('relax', { text, spec: { workloads: { skip } }, risk: sayRisk(ids) })
   return [harmed.some(({ pods }) => pods.some(mayHoldData)) ? withDataWarning(remedy) : remedy]
+}
+
+export function ignoring(ids: readonly WorkloadId[], purpose: string): Remedy {
+  const ignore = ids.map(withoutKind)
+  const text = `${purpose}, use ${ignore.map((name) => `drainNodes.ignore ${name}`).join(' ')}`
+  return risky('relax', { text, spec: { drainNodes: { ignore } }, risk: sayRisk(ids) })
+}
+
+function sayRisk(ids: readonly WorkloadId[]): string {
+  return `${sayNames(ids)} can stay down, unnoticed`
 }
 
 function selectorOf({ id, workload, pods }: Count): object {

@@ -5,7 +5,7 @@ import { servedWorkload } from '../drain/left-down.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { sayReasons } from '../text/lists.ts'
-import { gapsWith, has, isDown, type Judged } from './judgement.ts'
+import { failsOnChanged, gapsWith, has, isDown, type Judged } from './judgement.ts'
 import {
   failingSeconds,
   isAvailable,
@@ -102,33 +102,47 @@ export function isOverdue(standing: Standing, patienceSeconds: number): boolean 
   return (faulty.length > 0 && hasHadPatience) || hurtSeconds >= judged.around.timeoutSeconds
 }
 
-/**
- * A pod may fail only because another workload is down. True if one of these has failed again since the last of the
- * `disturbed` workloads came back, and none of the `others` is still on its way.
- */
+/** A pod may fail only because another workload is down. True if none of the `others` is still on its way, or only just back. */
 export function hasNoExcuse(
-  { judged: { id, around }, faulty }: Standing,
+  { judged, faulty }: Standing,
   others: readonly Standing[],
   disturbed: readonly WorkloadId[],
   pods: PodLookup,
 ): boolean {
-  if (others.some((one) => one.judged.id !== id && isOnItsWay(one))) return false
+  // Its move back may cure a pod on a changed node, so it waits for no slow server.
+  const isAwaited = (other: Standing): boolean => isOnItsWay(other) || (isSlow(other) && !failsOnChanged(judged))
+  if (others.some((one) => one.judged.id !== judged.id && isAwaited(one))) return false
+  return calmSeconds(judged, disturbed, pods) > (lastTrySeconds(faulty) ?? alarmSeconds(judged.around))
+}
 
+/** True if its pods are in their back-off since before another workload came back. Such a client gets one more start. */
+export function awaitsRestart(judged: Judged, disturbed: readonly WorkloadId[], pods: PodLookup): boolean {
+  return calmSeconds(judged, disturbed, pods) <= (lastTrySeconds(lackingPods(judged)) ?? -1)
+}
+
+/** Returns the time since the last of the other `disturbed` workloads came back. */
+function calmSeconds({ id, around }: Judged, disturbed: readonly WorkloadId[], pods: PodLookup): number {
   const upSeconds = disturbed.flatMap((other) => {
     const times = pods.of(other).flatMap((pod) => (isAvailable(pod, around) ? (pod.readySeconds ?? 0) : []))
     return other === id || times.length === 0 ? [] : Math.max(...times)
   })
-  // A client in its back-off gets one more start.
-  const needed = faulty.map(({ crash }) => crash?.beganSeconds ?? alarmSeconds(around))
-  return Math.min(...upSeconds) > Math.min(...(needed.length > 0 ? needed : [alarmSeconds(around)]))
+  return Math.min(...upSeconds)
 }
 
-function isOnItsWay({ judged, state, faulty, hurtSeconds }: Standing): boolean {
-  const { around } = judged
-  if (state === 'waitsForNode') return judged.ready === 0 && around.nodesReturn
-  const isSlow = gapsWith(judged, 'blamed').some(({ pod }) => pod !== null && mayBeSlow(pod, around))
-  const mayStillStart = has(judged, 'starting') || (isSlow && hurtSeconds < around.timeoutSeconds)
-  return state === 'down' && faulty.length === 0 && mayStillStart
+/** Returns how long ago the latest crashed run began. Null if one of these pods fails without a crash. */
+function lastTrySeconds(failing: readonly PodRecord[]): number | null {
+  const crashes = failing.flatMap(({ crash }) => crash?.beganSeconds ?? [])
+  return failing.length > 0 && crashes.length === failing.length ? Math.min(...crashes) : null
+}
+
+function isOnItsWay({ judged, state, faulty }: Standing): boolean {
+  if (state === 'waitsForNode') return judged.ready === 0 && judged.around.nodesReturn
+  return state === 'down' && faulty.length === 0 && has(judged, 'starting')
+}
+
+function isSlow({ judged, state, hurtSeconds, faulty }: Standing): boolean {
+  const mayNeedTime = gapsWith(judged, 'blamed').some(({ pod }) => pod !== null && mayBeSlow(pod, judged.around))
+  return state === 'down' && faulty.length === 0 && mayNeedTime && hurtSeconds < judged.around.timeoutSeconds
 }
 
 export function sayStanding({ judged, state, faulty }: Standing): string {

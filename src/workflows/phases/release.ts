@@ -7,6 +7,7 @@ import type { Proof } from '../../core/change/verdict.ts'
 import { averageSeconds } from '../../core/choice/node-times.ts'
 import { stopOfCancel } from '../../core/monitoring/end-story.ts'
 import { bounded } from '../../core/text/lists.ts'
+import { ignoring } from '../../core/workloads/skip-remedies.ts'
 import { workloadPolicy } from '../../core/workloads/workload.ts'
 import { startLeftMachines } from '../after-reset.ts'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure, stopSoFar } from '../outcome.ts'
@@ -47,12 +48,13 @@ export async function releaseAfterStoring(rollout: Rollout): Promise<RolloutResu
 }
 
 /** A rollout that has had no failure is done only if the verdict after its cleanup says so. */
-function judged(ending: Ending, { verdict, unexcused = [] }: Concluded, { cluster }: Rollout): Ending {
+function judged(ending: Ending, { verdict, unexcused = [] }: Concluded, { cluster, spec }: Rollout): Ending {
   if (ending.kind !== 'done' || verdict === undefined || verdict.isDone) return ending
   const message = verdict.lacks.join('; ')
   const [step, type] =
     unexcused.length > 0 ? (['recovery', 'WorkloadsUnhealthy'] as const) : (['verify', 'VerifyFailed'] as const)
-  return { kind: 'failed', failures: [{ node: cluster, step, type, message, outcome: 'stopped' }] }
+  const remedies = spec.job?.drain && unexcused.length > 0 ? [ignoring(unexcused, 'if that does not matter')] : []
+  return { kind: 'failed', failures: [{ node: cluster, step, type, message, remedies, outcome: 'stopped' }] }
 }
 
 /** The final cleanup: uncordons the healthy nodes and releases the Lease. A cancellation does not interrupt it. */

@@ -2,7 +2,7 @@ import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { TAKEOVER_SECONDS } from '../../../src/api/timing.ts'
 import { type ProxiedRequest, pass } from '../../support/proxy.ts'
-import { stepsOf } from '../../support/rollout/batch-history.ts'
+import { pendingStep, stepsOf } from '../../support/rollout/batch-history.ts'
 import { untilEvent } from '../../support/rollout/batch-nodes.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
@@ -142,7 +142,7 @@ describeRollout('a rollout whose worker or workflow is interrupted', { proxy: tr
     const doomed = await bed.startWorkerProcess()
     const off = bed.cluster.cloud.onRequest({ call: 'start', machine: 'w-1' }, async () => doomed.kill(), 'answer')
     const handle = await bed.start(bed.spec({ pools: LARGE, machineTimeout: '5s', batchTimeout: '120s' }))
-    const timedOut = async () => (await handle.describe()).raw.pendingActivities?.[0]?.attempt === 2
+    const timedOut = async () => (await pendingStep(handle))?.attempt === 2
     await waitUntil(timedOut, { for: 'the start to be timed out', timeoutMs: 60_000, everyMs: 200 })
     off()
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { pendingStep } from '../../support/rollout/batch-history.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -70,7 +71,7 @@ describeRollout('a machine that noderoll has stopped', {}, (bed) => {
     const limits = { machineTimeout: '8s', batchTimeout: '8s', changeReserve: '1s', drain: { timeout: '5s' } }
     const handle = await bed.start(bed.spec({ pools: LARGE, ...limits }))
     await worker.exited()
-    const hasTimedOut = async () => (await handle.describe()).raw.pendingActivities?.[0]?.attempt === 2
+    const hasTimedOut = async () => (await pendingStep(handle))?.attempt === 2
     await waitUntil(hasTimedOut, { for: 'the time limit of the attempt', everyMs: 500 })
 
     await bed.startWorker()

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { makeChangeBad } from '../../support/open-change/bad-change.ts'
+import { pendingStep } from '../../support/rollout/batch-history.ts'
 import { patchNode } from '../../support/rollout/batch-nodes.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { planOf } from '../../support/rollout/jobs.ts'
@@ -51,7 +52,7 @@ describeRollout('a good change and an autoscaler', BED, (bed) => {
     await waitUntil(isPlanned, { for: 'a plan that waits for the instance', everyMs: 500 })
     const handle = await ops.begin(REBOOT)
     const isWaiting = async (): Promise<boolean> => {
-      const [step] = (await handle.describe()).raw.pendingActivities ?? []
+      const step = await pendingStep(handle)
       return Buffer.from(step?.heartbeatDetails?.payloads?.[0]?.data ?? []).includes('has no Node')
     }
     await waitUntil(isWaiting, { for: 'the wait for the instance', everyMs: 300 })

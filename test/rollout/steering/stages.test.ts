@@ -82,7 +82,8 @@ describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
       await untilReadyReplicas(api, 'web', 1)
     })
 
-    const end = await bed.endOf(await start(CANARY))
+    // No time is skipped while the watch runs.
+    const end = await bed.endOf(await start({ ...CANARY, workloads: { timeout: '8s' } }))
 
     expect(end).toMatchObject(failure('SoakFailed', /Deployment default\/web has 1 of 2 pods Ready: pod \S+ on w-1 /))
     expect(stops()).toEqual(['stop w-1'])

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { play } from '../case.ts'
 import { playDrains } from '../drain/case.ts'
-import { type DrainStory, MOVE, newPool } from '../drain/story.ts'
+import { type DrainStory, loopOver, MOVE, newPool } from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
 import type { App, LifeEvent } from '../story.ts'
 
@@ -30,6 +30,25 @@ describe('the all-clear', () => {
       'a new worker follows that outage',
       { life: [outage, { what: 'worker dies', ...IN_SOAK, at: 400 }] },
       ['workloadDown'],
+    ],
+    [
+      'an app goes down while no worker runs',
+      {
+        life: [
+          { what: 'worker dies', ...IN_SOAK },
+          { ...outage, at: 202, lasts: 150 },
+        ],
+      },
+      ['workloadDown'],
+    ],
+    [
+      'a kubelet has evicted a pod long before the move',
+      {
+        addedBefore: 1_900,
+        apps: [WEB, { name: 'early', pool: 'new' }, DNS],
+        life: [{ what: 'kubelet evicts', app: 'early', at: -1_500 }],
+      },
+      [],
     ],
     ['a kubelet evicts a pod', { life: [{ what: 'kubelet evicts', ...IN_SOAK }] }, ['failsOnNewNode']],
     ['one pod of four is not Ready for 20 s', { life: [{ what: 'pod fails', lasts: 20, ...IN_SOAK }] }, []],
@@ -131,4 +150,76 @@ it('names the pods that stay on the new nodes after a stop', async () => {
 
   expect(end.places.admin?.[0]).toMatch(/^n-/)
   expect(end.said).toMatch(/Still on new nodes: default\/admin-/)
+})
+
+describe('the next drain', () => {
+  const W1 = { do: 'drain', asked: { names: ['w-1'] }, pause: 30 } as const
+  const db: App = { ...DB, on: ['w-1'], prefers: 'n-1' }
+  const cutOff = {
+    nodes: 4,
+    added: newPool(1),
+    apps: [db, { name: 'shop', on: ['w-3'], needs: 'db' }],
+    bad: { symptom: 'cut off' },
+    hasNoControl: true,
+  } as const
+
+  it('does not succeed beside what the last one has left down, until the user follows its advice', async () => {
+    const named = { ...W1, asked: { ...W1.asked, ignore: ['default/shop'] } }
+    const ends = await playDrains({ ...cutOff, steps: [W1, W1, W1, named, W1] })
+
+    expect(ends.map(({ type }) => type)).toEqual([...Array(3).fill('WorkloadsUnhealthy'), 'done', 'done'])
+    expect(ends[2]?.remedies.map(({ spec }) => spec)).toContainEqual({ drainNodes: { ignore: ['default/shop'] } })
+  })
+
+  it('succeeds after a repair', async () => {
+    const ends = await playDrains({ ...cutOff, steps: [W1, { do: 'repair' }, W1] })
+
+    expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy' }, { type: 'done' }])
+  })
+
+  it('does not succeed beside what a cancel has left down', async () => {
+    const life = [{ what: 'cancel now', after: 'w-1 is cordoned', at: 40 }] as const
+    const ends = await playDrains({
+      ...cutOff,
+      apps: [db],
+      bad: { app: 'db', symptom: 'unready' },
+      life,
+      steps: [W1, W1],
+    })
+
+    expect(ends).toMatchObject([{ type: 'cancelled' }, { type: 'WorkloadsUnhealthy' }])
+  })
+
+  const NODES = ['w-1', 'w-2', 'w-3']
+  const tied = NODES.map((node): App => ({ name: `db-${node}`, kind: 'StatefulSet', pinnedTo: node, start: 100 }))
+
+  it('ends a loop whose maintenance has broken a pod that waited for its node', async () => {
+    const ends = await playDrains({ apps: tied, bad: { symptom: 'crash' }, steps: loopOver(NODES) })
+
+    expect(ends).toMatchObject([{ type: 'done' }, { type: 'WorkloadsUnhealthy', cordoned: [] }])
+  })
+
+  it('goes on in a loop whose pods need time to return', async () => {
+    const ends = await playDrains({ apps: tied, steps: loopOver(NODES) })
+
+    expect(ends.map(({ type }) => type)).toEqual(['done', 'done', 'done'])
+  })
+
+  it('gives a client in its back-off one more start after a slow database', async () => {
+    const apps: App[] = [
+      { ...db, start: 330 },
+      { name: 'api', on: ['w-3'], uses: { app: 'db', symptom: 'crash' } },
+    ]
+
+    expect(await playDrains({ apps, steps: [W1], isExact: true })).toMatchObject([
+      { type: 'done', places: { api: ['w-3'] } },
+    ])
+  })
+
+  it('moves a crashing database back without waiting for another that starts slowly', async () => {
+    const apps = [db, { ...db, name: 'slow', start: 500, prefers: 'w-2' }]
+    const [end] = await playDrains({ ...cutOff, apps, bad: { app: 'db', symptom: 'crash' }, steps: [W1] })
+
+    expect(end.downSeconds.db).toBeLessThan(400)
+  })
 })

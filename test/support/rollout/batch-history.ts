@@ -3,6 +3,9 @@ import type { History } from '@temporalio/common/proto-utils'
 import type { NextBatch } from '../../../src/core/choice/next-batch.ts'
 import { batchNodeName } from '../../../src/core/model/batch.ts'
 
+/** It runs beside all steps. */
+const WATCH = 'watchWorkloads'
+
 type HistoryEvent = NonNullable<History['events']>[number]
 
 /** Returns the activities that were still running when the first activity of type `step` was scheduled. */
@@ -14,7 +17,7 @@ export async function stepsOpenAt(handle: WorkflowHandle, step: string): Promise
     if (scheduled) {
       const name = scheduled.activityType?.name ?? ''
       if (name === step) return [...open.values()]
-      open.set(String(event.eventId), name)
+      if (name !== WATCH) open.set(String(event.eventId), name)
     }
     const ended = endOfActivity(event)
     if (ended) open.delete(String(ended.scheduledEventId))
@@ -99,4 +102,9 @@ export async function waitsOf(handle: WorkflowHandle): Promise<string[]> {
       ? JSON.parse(Buffer.from(signal.input?.payloads?.[0]?.data ?? []).toString()).why
       : [],
   )
+}
+
+/** Returns the first step that has not ended, apart from the watch of the workloads. */
+export async function pendingStep(handle: WorkflowHandle) {
+  return (await handle.describe()).raw.pendingActivities?.find(({ activityType }) => activityType?.name !== WATCH)
 }
