@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { compareWith } from '../test/stories/against.ts'
 import { type DrainKind, drainStoryOf } from '../test/stories/drain/draw.ts'
-import { type DrainFigures, drainFiguresOf, longerOutages } from '../test/stories/drain/figures.ts'
+import { compareDrains, type DrainFigures, drainFiguresOf } from '../test/stories/drain/figures.ts'
 import { DrainPlayer, tellDrains } from '../test/stories/drain/player.ts'
 import { storyOf } from '../test/stories/draw.ts'
 import { Figures } from '../test/stories/figures.ts'
@@ -111,14 +111,19 @@ async function compare(commit: string, { seed, count, years, threads, same, verb
   console.error(
     `playing ${count} stories and ${draw.years.length} years, with ${commit.slice(0, 8)} and with this checkout`,
   )
-  const { figures, otherTimelines, ...found } = await compareWith(commit, draw)
+  const { figures, otherTimelines, outageSeconds, ...found } = await compareWith(commit, draw)
   report(figures, verbose)
   figure('stories', 'years', draw.years.length, 'years')
   for (const [name, { length }] of Object.entries({ ...found, other_timelines: otherTimelines }))
     figure('stories', name, length, 'stories and years')
-  const longer = await longerOutages(await sourceOf(commit), options, await measureDrains(options))
-  figure('stories', 'longer_outages_in_drains', longer.length, 'outages')
-  const listed = [...(same ? otherTimelines : found.worse), ...longer]
+  for (const [name, value] of Object.entries(outageSeconds))
+    figure('stories', `outages_${name}`, Math.round(value), 's')
+  const drains = await compareDrains(await sourceOf(commit), options, await measureDrains(options))
+  figure('stories', 'worse_in_drains', drains.worse.length, 'differences')
+  figure('stories', 'false_successes_of_drains_then', drains.falseThen, 'stories')
+  for (const [name, value] of Object.entries(drains.outageSeconds))
+    figure('stories', `drain_outages_${name}`, Math.round(value), 's')
+  const listed = [...(same ? otherTimelines : found.worse), ...drains.worse]
   for (const line of [...(verbose ? found.accepted : []), ...listed]) console.error(line)
   if (listed.length === 0) return
   console.error(

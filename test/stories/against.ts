@@ -5,6 +5,7 @@ import { firstDifference, isSlower, setbacks } from './comparison.ts'
 import { Figures } from './figures.ts'
 import { inThreads } from './in-threads.ts'
 import { sourceOf } from './other-version.ts'
+import { outageSeconds } from './outage-seconds.ts'
 import type { Story } from './story.ts'
 import { worseSteps } from './year/compare-years.ts'
 import { yearOf } from './year/draw-year.ts'
@@ -23,6 +24,7 @@ export interface Draw {
 /** Each line begins with its case, such as `story 12` or `year 3`. */
 export interface Comparison {
   readonly figures: Figures
+  readonly outageSeconds: Record<string, number>
   /** Without the accepted differences. */
   readonly worse: string[]
   readonly accepted: string[]
@@ -37,7 +39,17 @@ export async function compareWith(commit: string, draw: Draw): Promise<Compariso
   const source = await sourceOf(commit)
   const old = await new Figures(source, further).play(seed, stories, threads)
   const figures = await new Figures(undefined, further).play(seed, stories, threads)
-  const found: Comparison = { figures, worse: [], accepted: [], better: [], slower: [], faster: [], otherTimelines: [] }
+  const pairs = stories.map((number) => [old.storyAt(number).downtimes, figures.storyAt(number).downtimes] as const)
+  const found: Comparison = {
+    figures,
+    outageSeconds: outageSeconds(pairs),
+    worse: [],
+    accepted: [],
+    better: [],
+    slower: [],
+    faster: [],
+    otherTimelines: [],
+  }
   const note = (name: string, worse: readonly string[], better: readonly string[], timeline: string | undefined) => {
     const line = `${name}: ${worse.join('; ')}`
     const reasons = worse.map((difference) => reasonFor(commit, seed, name, difference))

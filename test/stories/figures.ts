@@ -1,11 +1,12 @@
 import { type Outcome, outcomeOf } from './comparison.ts'
 import { storyOf } from './draw.ts'
 import { inThreads } from './in-threads.ts'
+import { type Downtimes, downtimesOf } from './outage-seconds.ts'
 import { Player } from './player.ts'
 import { AT_BAD_CHANGE, type End, HARM_KINDS, type Story, WRONG_KINDS } from './story.ts'
 import { tell } from './tell.ts'
 
-type PlayedStory = Outcome & { readonly timeline: readonly string[] }
+type PlayedStory = Outcome & { readonly timeline: readonly string[]; readonly downtimes: Downtimes }
 
 /** Counts the ends of stories. A story counts once for each figure, however many of its rollouts show it. */
 export class Figures {
@@ -61,7 +62,8 @@ export class Figures {
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
       this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#machines += Math.max(0, ...reached)
-    this.#stories.set(number, { ...outcomeOf(ends, figures), timeline })
+    const downtimes = downtimesOf(ends[0]?.downSeconds ?? {}, (app) => Boolean(ends[0]?.ready[app]))
+    this.#stories.set(number, { ...outcomeOf(ends, figures), timeline, downtimes })
     const command = `To repeat it: npm run bench -- stories --seed ${seed} --show ${number}`
     if (figures.length > 0)
       this.reports.push({ figures, text: [tell(story, ends), error, command].filter(Boolean).join('\n') })

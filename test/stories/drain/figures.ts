@@ -1,4 +1,5 @@
 import { inThreads, upTo } from '../in-threads.ts'
+import { type Downtimes, downtimesOf, outageSeconds } from '../outage-seconds.ts'
 import { type DrainKind, drainStoryOf } from './draw.ts'
 import { DrainPlayer, tellDrains } from './player.ts'
 import { type DrainEnd, isMove } from './story.ts'
@@ -7,11 +8,17 @@ const ALWAYS = ['unexplained', 'false_all_clears', 'false_done', 'needless_stops
 /** One round of probes. */
 const NOISE_SECONDS = 10
 
+interface Summary {
+  readonly down: Downtimes
+  /** True if each job of the story was a success. */
+  readonly isSuccess: boolean
+  readonly isFalse: boolean
+}
+
 export interface DrainFigures {
   /** A story counts once for each figure. Each name begins with `moves` or `drains`. */
   readonly counts: Readonly<Record<string, number>>
-  /** For each story: how long each app was down in its first job. */
-  readonly down: readonly DrainEnd['downSeconds'][]
+  readonly stories: readonly Summary[]
   /** Each story with a wrong end, as text with the command that repeats it. */
   readonly reports: readonly { readonly figures: readonly string[]; readonly text: string }[]
 }
@@ -38,7 +45,7 @@ export async function drainFiguresOf(
       const verdicts = ends.slice(0, 1).map(({ verdict }) => `verdict: ${verdict}`)
       const command = `To repeat it: npm run bench -- stories --seed ${seed} --show-drain ${number}${only ? ` --only ${only}` : ''}`
       return {
-        down: ends[0]?.downSeconds ?? {},
+        summary: summaryOf(ends),
         figures: [job, ...new Set([...wrong, ...verdicts].map((name) => `${job}_${name}`))],
         text: wrong.length > 0 ? [tellDrains(story, ends), error, command].filter(Boolean).join('\n') : '',
       }
@@ -46,7 +53,7 @@ export async function drainFiguresOf(
   )
   const counts = Object.fromEntries(['moves', 'drains'].flatMap((job) => ALWAYS.map((name) => [`${job}_${name}`, 0])))
   for (const name of played.flatMap(({ figures }) => figures)) counts[name] = (counts[name] ?? 0) + 1
-  return { counts, down: played.map(({ down }) => down), reports: played.filter(({ text }) => text !== '') }
+  return { counts, stories: played.map(({ summary }) => summary), reports: played.filter(({ text }) => text !== '') }
 }
 
 function wrongFiguresOf(ends: readonly DrainEnd[]): string[] {
@@ -54,26 +61,44 @@ function wrongFiguresOf(ends: readonly DrainEnd[]): string[] {
   return wrongs.flatMap(({ kind, cause }) => [kind, cause === undefined ? 'unexplained' : `${kind}: ${cause}`])
 }
 
-/** Plays the stories with another version, and names each app that was down for clearly less time with it. */
-export async function longerOutages(
+function summaryOf(ends: readonly DrainEnd[]): Summary {
+  return {
+    down: downtimesOf(ends[0]?.downSeconds ?? {}, (app) => Boolean(ends[0]?.places[app]?.length)),
+    isSuccess: ends.every(({ type, doubts }) => type === 'done' && !doubts?.length),
+    isFalse: ends.some(({ wrongs }) => wrongs.some(({ kind }) => kind === 'false_done' || kind === 'false_all_clears')),
+  }
+}
+
+/** Plays the stories with another version. `worse` names each further stop, false success and clearly longer outage. */
+export async function compareDrains(
   source: string,
   { seed, threads, only }: { readonly seed: number; readonly threads: number; readonly only?: DrainKind },
-  { down }: DrainFigures,
-): Promise<string[]> {
-  const play = async (player: DrainPlayer, number: number): Promise<string[]> => {
-    const story = drainStoryOf(seed, number, only)
-    const [then] = (await player.play({ ...story, hasNoControl: true })).ends
+  { stories }: DrainFigures,
+): Promise<{ readonly worse: string[]; readonly falseThen: number; readonly outageSeconds: Record<string, number> }> {
+  const play = async (player: DrainPlayer, number: number) => {
+    const [story, now] = [drainStoryOf(seed, number, only), stories[number - 1] as Summary]
+    const then = summaryOf((await player.play(story)).ends)
     // Only the time within a job counts, so a longer job sees more of an outage that outlasts the shorter one.
     const isBeside = (app: string): boolean =>
       story.apps.some(({ name, pinnedTo }) => name === app && pinnedTo) ||
       (story.life ?? []).some((event) => event.app === app && ['outage', 'pod fails'].includes(event.what))
-    return Object.entries(down[number - 1] ?? {}).flatMap(([app, seconds]) => {
-      const before = then?.downSeconds[app] ?? 0
-      const outlastedJob = before > 0 && then?.places[app]?.length === 0
-      return seconds > before + NOISE_SECONDS && !isBeside(app) && !outlastedJob
-        ? `drain ${number}: ${app} was down for ${Math.round(seconds)} s, and not ${Math.round(before)} s`
+    const longer = Object.entries(now.down).flatMap(([app, { seconds }]) => {
+      const { seconds: before = 0, isOver = true } = then.down[app] ?? {}
+      return seconds > before + NOISE_SECONDS && !isBeside(app) && isOver
+        ? `${app} was down for ${Math.round(seconds)} s, and not ${Math.round(before)} s`
         : []
     })
+    const worse = [
+      ...(now.isFalse && !then.isFalse ? ['a false success'] : []),
+      ...(then.isSuccess && !then.isFalse && !now.isSuccess ? ['a further stop or doubt'] : []),
+      ...longer,
+    ]
+    return { then, now, lines: worse.map((line) => `drain ${number}: ${line}`) }
   }
-  return (await inThreads(upTo(down.length), threads, () => new DrainPlayer(undefined, source), play)).flat()
+  const played = await inThreads(upTo(stories.length), threads, () => new DrainPlayer(undefined, source), play)
+  return {
+    worse: played.flatMap(({ lines }) => lines),
+    falseThen: played.filter(({ then }) => then.isFalse).length,
+    outageSeconds: outageSeconds(played.map(({ then, now }) => [then.down, now.down])),
+  }
 }
