@@ -6,7 +6,7 @@ import { safestFirst } from '../../core/findings/remedy.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import { failingSuccessors } from '../../core/rescue/noted-pods.ts'
 import { bounded } from '../../core/text/lists.ts'
-import { outagePatience } from '../../core/workloads/pod-health.ts'
+import { outagePatience, withShorterStart } from '../../core/workloads/pod-health.ts'
 import { harmInSoak } from '../../core/workloads/waiting.ts'
 import { lackingPods, type Standing, sayStanding } from '../../core/workloads/watch.ts'
 import { workloadPolicy } from '../../core/workloads/workload.ts'
@@ -23,7 +23,7 @@ import { READS_AT_ONCE } from './workload-reader.ts'
 export async function stopFor(hopeless: readonly Standing[], seen: Survey, facts: ChangedFacts): Promise<Broken> {
   const { step, spec, pods, around } = seen
   // A pod that has not started within the patience no longer counts as starting.
-  const survey = surveyOf({ ...seen, around: { ...around, startSeconds: outagePatience(around) } })
+  const survey = surveyOf({ ...seen, around: withShorterStart(around, outagePatience(around)) })
   const failing = (await survey.withTroubled(hopeless.map(({ judged }) => judged.id))).filter(
     ({ id, verdict }) => verdict === 'harmed' || hopeless.some(({ judged }) => judged.id === id),
   )

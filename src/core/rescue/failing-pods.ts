@@ -4,7 +4,14 @@ import { awaitsUnseal, type PodRecord } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import { runsAmong } from '../workloads/blame.ts'
 import { gapsWith, type Judged } from '../workloads/judgement.ts'
-import { hasSurvivedStart, healthOf, keepsFailing, outagePatience, type Standard } from '../workloads/pod-health.ts'
+import {
+  hasSurvivedStart,
+  healthOf,
+  keepsFailing,
+  outagePatience,
+  type Standard,
+  withShorterStart,
+} from '../workloads/pod-health.ts'
 import { isOnChanged, isOnUnchanged } from '../workloads/surroundings.ts'
 import { isFinished } from '../workloads/workload.ts'
 
@@ -46,7 +53,7 @@ export function isAlive(pod: PodRecord): boolean {
 /** A pod gets its whole time to start, unless its workload has stopped the rollout. */
 function standardOf({ past, around }: Judged, drain: DrainPolicy): Standard {
   const afterStop = Math.min(outagePatience(around), drain.timeoutSeconds / 2)
-  return { ...around, startSeconds: past.hasFailed ? afterStop : around.timeoutSeconds }
+  return past.hasFailed ? withShorterStart(around, afterStop) : { ...around, startSeconds: around.timeoutSeconds }
 }
 
 function podsOnChanged({ pods, around }: Judged): PodRecord[] {

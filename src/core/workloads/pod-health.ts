@@ -17,6 +17,8 @@ export interface Timing {
   readonly timeoutSeconds: number
   /** A new pod may take this long to become Ready. */
   readonly startSeconds: number
+  /** A crash after a run of at most this length can begin a loop. Default: `startSeconds`. */
+  readonly shortRunSeconds?: number
   /** A state of a pod is evidence only after this time. */
   readonly proofSeconds: number
   /** Only a check that knows the change and its baseline can tell a slow crash loop. */
@@ -44,6 +46,11 @@ export const ROUNDING_SECONDS = 1
 
 export function timingOf({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): Timing {
   return { timeoutSeconds, startSeconds: timeoutSeconds / 2, proofSeconds: timeoutSeconds / 20 }
+}
+
+/** Gives a new pod less time to start. What was a crash loop stays one. */
+export function withShorterStart<T extends Timing>(timing: T, startSeconds: number): T {
+  return { ...timing, startSeconds, shortRunSeconds: timing.startSeconds }
 }
 
 /** A job stops once a workload has been down with a fault, or a store has lacked a member, for so many seconds. */
@@ -110,10 +117,13 @@ export function hasJustCrashed(pod: PodRecord, standard: Standard): boolean {
 
 /** True if a container has crashed soon after its start, and has not yet shown that it now runs for longer. */
 export function mayCrashAgain(pod: PodRecord, timing: Timing): boolean {
-  const [{ crash, ageSeconds }, { timeoutSeconds, startSeconds, proofSeconds }] = [pod, timing]
+  const [{ crash, ageSeconds }, { timeoutSeconds, startSeconds, shortRunSeconds = startSeconds, proofSeconds }] = [
+    pod,
+    timing,
+  ]
   if (crash === undefined) return false
   const hasAlwaysCrashed = crash.count > 2 && (ageSeconds ?? 0) / crash.count <= LONGER_RUN * timeoutSeconds
-  const wasShortRun = crash.ranSeconds <= (hasAlwaysCrashed ? timeoutSeconds : startSeconds) + ROUNDING_SECONDS
+  const wasShortRun = crash.ranSeconds <= (hasAlwaysCrashed ? timeoutSeconds : shortRunSeconds) + ROUNDING_SECONDS
   if (!wasShortRun && !timing.crashesSinceChange?.(pod)) return false
   return crash.upSeconds <= watchSecondsAfter(crash, proofSeconds) + ROUNDING_SECONDS
 }
