@@ -22,6 +22,12 @@ const ACCEPTED: Partial<Record<Release, readonly Accepted[]>> = {
       cases: { 11601: ['story 1076'] },
     },
   ],
+  '65650164': [
+    {
+      reason: 'An outside outage of five minutes takes a whole store down. That now stops every job (docs/adr/0041).',
+      cases: { 1: ['story 23', 'story 40'] },
+    },
+  ],
 }
 
 export function reasonFor(commit: string, seed: number, name: string, difference: string): string | undefined {

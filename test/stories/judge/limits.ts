@@ -9,6 +9,8 @@ import type { StatedLimit } from './stated-limits.ts'
 
 /** Half of the default `workloads.timeout`, and a third of the default `drain.timeout`. */
 const PATIENCE_SECONDS = 300
+/** An outage of this length stops a job. */
+const OUTAGE_SECONDS = 180
 
 export function causeOfFalseDone(
   { hurt, broken, app, lost }: Count,
@@ -40,6 +42,7 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
   const hasLackedServer = ({ given, hasShownOwnFault }: RunningApp) => given.uses ?? hasShownOwnFault
   if (named.some(({ app }) => hasLackedServer(app) && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
+  if (named.some(({ app }) => hasJustHadLongOutage(app, world))) return 'outside outage'
   if (named.some(({ app }) => app.pods.some(({ isSealed }) => isSealed))) return 'sealed pod'
   if (named.some(({ app }) => startsSlowly(app))) return 'slow start'
   if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
@@ -48,6 +51,12 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   if (type === 'WorkloadsUnhealthy' && named.some(isUntested)) return 'untested repair'
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
   return world.story.room !== undefined && named.some(({ app }) => app.pending.length > 0) ? 'room taken' : undefined
+}
+
+/** Such an outage can end while the stop moves its pods back. */
+function hasJustHadLongOutage({ name }: RunningApp, { story, faults }: World): boolean {
+  const isLong = story.life?.some(({ what, lasts = 0 }) => what === 'outage' && lasts >= OUTAGE_SECONDS)
+  return isLong === true && faults.hasJustHadFault(name)
 }
 
 /** The plain drain can have luck with the node or the version of a successor. */

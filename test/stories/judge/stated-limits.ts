@@ -5,6 +5,7 @@ export const STATED_LIMITS = {
   'late start': 'or that is created later',
   'hidden by other damage': 'noderoll counts pods, so old damage can hide new damage',
   'bad deploy': 'So does a bad deploy',
+  'outside outage': 'or an outside outage, that outlasts its time',
   'fault beside the change': 'Pods do not show why they fail',
   'failing successor': 'It evicts the next when a new pod has been Ready',
   'room taken': 'they can take the capacity that evicted pods need to return',

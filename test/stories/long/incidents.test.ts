@@ -53,7 +53,7 @@ describe('during an outside fault', () => {
   })
 
   it.each<Partial<App>>([{ copies: true }, { quorum: true }])('an undo keeps a store with %j', async (more) => {
-    const ends = await play({ ...store(more, 'crash', 3_000), runs: UNDO, hasToll: true })
+    const ends = await play({ ...store(more, 'crash', 2_400), runs: UNDO, hasToll: true })
 
     expect(ends[1]).toMatchObject({ changed: [], toll: { working: { store: 3 }, erased: [] } })
     expect(ends[1]?.said).not.toContain('take the change back')
@@ -81,10 +81,13 @@ describe('during an outside fault', () => {
     expect(ends[2]?.planBefore?.findings?.map(({ code }) => code)).not.toContain('workloadTried')
   })
 
-  it('three minutes of crashes stop nothing, if the pod has worked on its node', async () => {
-    const life = [{ what: 'outage', symptom: 'crash', after: 'w-2 returns', lasts: 180 }] as const
+  it.each([
+    [120, 'done'],
+    [180, UNHEALTHY],
+  ])('crashes for %d s, of a pod that has worked on its node, end as %s', async (lasts, type) => {
+    const life = [{ what: 'outage', symptom: 'crash', after: 'w-2 returns', lasts }] as const
 
-    expect(await play({ apps: [db, other], life })).toMatchObject([{ type: 'done' }])
+    expect(await play({ apps: [db, other], life })).toMatchObject([{ type }])
   })
 
   it.each([1_200, 800])('of %d s, the retry is short', async (lasts) => {
