@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { RolloutRequest } from '../../../src/spec/schema.ts'
 import { isCordoned, isReady, patchNode } from '../../support/rollout/batch-nodes.ts'
@@ -76,6 +77,8 @@ describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
     const { api } = bed.kube
     await startCluster(2)
     beforeNth(bed, 'checkSoak', 2, async () => {
+      // A pod's times have whole seconds, so one that fails at once would count as old damage.
+      await setTimeout(3_000)
       await runWorkload(api, 'Deployment', 'web', { on: {}, replicas: 2, apart: true })
       await untilReadyReplicas(api, 'web', 2)
       await setReady(api, 'web', false, 'w-1')
@@ -83,7 +86,7 @@ describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
     })
 
     // No time is skipped while the watch runs.
-    const end = await bed.endOf(await start({ ...CANARY, workloads: { timeout: '8s' } }))
+    const end = await bed.endOf(await start({ ...CANARY, checkInterval: '2s', workloads: { timeout: '8s' } }))
 
     expect(end).toMatchObject(failure('SoakFailed', /Deployment default\/web has 1 of 2 pods Ready: pod \S+ on w-1 /))
     expect(stops()).toEqual(['stop w-1'])

@@ -203,6 +203,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
       const end = await bed.roll({
         ...TO_LARGE,
         verify: { timeout: '30s', settle: 0, criticalPods: 'ignore' },
+        workloads: { skip: [{ matchLabels: { app: 'proxy' } }] },
       })
 
       expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1'] } } })
