@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { fileURLToPath } from 'node:url'
 import { Client, Connection } from '@temporalio/client'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { ConnectionSettings } from '../../src/client/connection-settings.ts'
 import { connect } from '../../src/worker/connect.ts'
 import { TEST_ACCESS } from '../support/rollout/access.ts'
@@ -11,6 +12,8 @@ import { freePort } from '../support/run/ports.ts'
 import { stubSpec } from '../support/temporal/stub-worker.ts'
 import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
 import { waitUntil } from '../support/wait.ts'
+
+const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url))
 
 describe('the noderoll worker process', () => {
   let temporal: TemporalServer
@@ -178,7 +181,10 @@ describe('the noderoll worker process', () => {
 
   it('exits with code 1 after a failure, even if something keeps the process alive', async () => {
     const preload = new URL('./run-rejects.mjs', import.meta.url)
-    const { code, stderr } = await bed.run(['worker'], {
+    // The compiled program has its own copy of the SDK, which no preload can change.
+    const source = await CommandBed.open({ TEMPORAL_ADDRESS: temporal.address }, MAIN)
+    onTestFinished(() => source.close())
+    const { code, stderr } = await source.run(['worker'], {
       NODEROLL_WORKFLOW_BUNDLE: bundle,
       NODE_OPTIONS: `--import ${preload}`,
     })
