@@ -5,10 +5,10 @@ import type { RolloutResult } from '../../../src/api/results.ts'
 import { resultText } from '../../../src/cli/output/result-text.ts'
 import { statusText } from '../../../src/cli/output/status-text.ts'
 import { play } from '../case.ts'
+import { UNHEALTHY } from '../cases/words.ts'
 import { DNS } from '../draw-test-pod.ts'
 import { Player } from '../player.ts'
 import type { App, End, LifeEvent, Run, Story } from '../story.ts'
-import { UNHEALTHY } from './words.ts'
 
 const LOCAL_DB: App = { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1', volume: 'ReadWriteOnce' }
 const BAD_AGENT: Story = {
