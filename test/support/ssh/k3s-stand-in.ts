@@ -24,16 +24,18 @@ case $1 in
     cd /srv/k3s/server
     echo v${version} >/srv/running
     touch db/state.db-wal
-    trap 'rm db/state.db-wal; exit' TERM
+    sleep infinity &
+    trap 'kill -KILL $!; rm db/state.db-wal; exit' TERM
     systemd-notify --ready
-    sleep infinity & wait
+    wait
 esac
 `
 }
 
 export async function installK3s(host: SimulatedHost, role: 'server' | 'agent'): Promise<void> {
   const name = role === 'server' ? 'k3s' : 'k3s-agent'
-  const service = `Type=notify\nNotifyAccess=all\nTimeoutStartSec=0\nExecStart=/opt/bin/k3s \\\n  ${role} --data-dir /srv/k3s`
+  // `KillMode` is that of k3s.service. Without it, systemd also signals the commands that clean up.
+  const service = `Type=notify\nNotifyAccess=all\nKillMode=process\nTimeoutStartSec=0\nExecStart=/opt/bin/k3s \\\n  ${role} --data-dir /srv/k3s`
   await host.write('/opt/bin/k3s', k3s(OLD), 0o755)
   await host.write('/srv/k3s/server/token', 'secret')
   await host.write(
