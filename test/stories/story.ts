@@ -127,6 +127,8 @@ export interface App {
   readonly hasLostImage?: true
   /** It has a Service of the type LoadBalancer. */
   readonly isBalanced?: true | undefined
+  /** A cloud has provisioned a load balancer for such a Service, which has this `externalTrafficPolicy`. */
+  readonly balancer?: 'Local' | 'Cluster'
   /** Further labels of its pods. */
   readonly labels?: Readonly<Record<string, string>>
   /** From the creation of a pod until its container starts, as with a large volume. Default: 3. */

@@ -1,4 +1,5 @@
 import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
+import { SERVICES } from '../../../simulation/kubernetes/kinds/service.ts'
 import { ApiError } from '../../../simulation/kubernetes/objects/api-error.ts'
 import { CloudNativePg } from '../../support/operators/cloud-native-pg.ts'
 import { BUDGETS, networkVolume } from '../../support/operators/operator.ts'
@@ -74,10 +75,20 @@ export class RunningApp {
     const template = { metadata: { labels: { ...given.labels, app: name, version: '0' } }, spec: await this.#podSpec() }
     const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas }) }
     await api.call('POST', this.#path, { metadata: { name }, spec })
-    const service = { type: 'LoadBalancer', selector: selector.matchLabels, ports: [{ port: 80 }] }
-    if (given.isBalanced)
-      await api.call('POST', '/api/v1/namespaces/default/services', { metadata: { name }, spec: service })
+    if (given.isBalanced || given.balancer) await this.#createService()
     if (given.budget) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable: 1 } })
+  }
+
+  async #createService(): Promise<void> {
+    const [{ name, balancer }, { api, store }] = [this.given, this.#world]
+    const spec = {
+      type: 'LoadBalancer',
+      externalTrafficPolicy: balancer,
+      selector: { app: name },
+      ports: [{ port: 80 }],
+    }
+    const { body } = await api.call('POST', '/api/v1/namespaces/default/services', { metadata: { name }, spec })
+    if (balancer) store.put(SERVICES, { ...body, status: { loadBalancer: { ingress: [{ hostname: 'example.com' }] } } })
   }
 
   async delete(): Promise<void> {
