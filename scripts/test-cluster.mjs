@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DISRUPTIVE_UPGRADE, ensureDnsmasq, UPGRADE } from './programs/cluster-programs.mjs'
+import { DISRUPTIVE_UPGRADE, ensureDnsmasq, ensureHaproxy, UPGRADE } from './programs/cluster-programs.mjs'
 import { ensureControlPlane } from './programs/control-plane.mjs'
 import { ensureCoreDns } from './programs/coredns.mjs'
 import { installPackage } from './programs/installed-package.mjs'
@@ -25,6 +25,7 @@ const MORE_PROGRAMS = {
   'test/cluster/cloudnative-pg.test.ts': [ensureOperatorImage, ensureDnsmasq],
   'test/cluster/karpenter.test.ts': [ensureControlPlane, ensureKarpenter],
   'test/cluster/large-packets.test.ts': [ensureCoreDns],
+  'test/cluster/load-balancer.test.ts': [ensureHaproxy],
   'test/cluster/shared-volume.test.ts': [ensurePostgresImage],
   'test/cluster/singleton.test.ts': [ensurePostgresImage],
 }

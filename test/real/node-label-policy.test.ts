@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { addPolicy } from '../support/kubernetes/admission-policy.ts'
 import { sayEnd } from '../support/open-change/ends.ts'
-import { addBalancedService, EXCLUDED } from '../support/rollout/balanced-service.ts'
+import { addBalancedService, EXCLUDED, provisionBalancer } from '../support/rollout/balanced-service.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { allowDrain, drainSpec, nodesOf } from '../support/rollout/drain-shell.ts'
 import { place } from '../support/rollout/placed-pods.ts'
@@ -13,6 +13,7 @@ describeRollout('a policy against new labels on nodes, as on AKS', {}, (bed) => 
     await Promise.all([bed.startWorker(), allowDrain(bed)])
     await place(bed, 'web', { on: ['w-1', 'w-2'], startMs: 0 })
     await addBalancedService(api, 'web', 'Local')
+    await provisionBalancer(api, 'web')
     const expression = `!('${EXCLUDED}' in object.metadata.labels)`
     await addPolicy(api, { name: 'labels', operation: 'UPDATE', expression, message: 'no new labels' }, 'nodes')
 

@@ -363,7 +363,7 @@ export const DRAIN_POLICY: DrainPolicy = {
   skipWaitForDeleteSeconds: null,
   unreachableWaitSeconds: 300,
   volumes: 'detach',
-  loadBalancerSettleSeconds: 0,
+  loadBalancerSettleSeconds: null,
   onBlocked: 'stop',
   quarantineLimit: 3,
   force: { drainOlderThanSeconds: 21_600, lastForcedOlderThanSeconds: 3_600, podOlderThanSeconds: 86_400 },

@@ -1,4 +1,4 @@
-import { balancerTurn, type EvictionTurn } from '../../core/drain/balancer-turn.ts'
+import { balancerTurn, defaultSettleSeconds, type EvictionTurn, needsSettle } from '../../core/drain/balancer-turn.ts'
 import { refusedByBudgets } from '../../core/drain/disruption-budgets.ts'
 import { DISCOVERY_SECONDS, isExcluded, mayHaveOnlyNewTargets, type Route } from '../../core/drain/routes.ts'
 import { sayFinding } from '../../core/findings/finding.ts'
@@ -20,7 +20,9 @@ export class Balancers {
   readonly #context: DrainContext
   readonly #pods: NodePods
   readonly #reader: RouteReader
-  readonly #settleMs: number
+  /** Null if the default applies, which depends on the pods of each turn. */
+  readonly #askedSeconds: number | null
+  #settleMs = 0
   /** Why a policy refuses the label, as AKS's safeguard against edits of nodes does. */
   #refusal: string | undefined
   /** By UID, when the settle time of a pod ended. */
@@ -34,9 +36,9 @@ export class Balancers {
     this.#context = context
     this.#pods = pods
     this.#reader = new RouteReader(step, node.current.name)
-    this.#settleMs = this.#isDonor ? 0 : input.policy.loadBalancerSettleSeconds * 1000
+    this.#askedSeconds = this.#isDonor ? 0 : input.policy.loadBalancerSettleSeconds
     if (isExcluded(node.current))
-      this.#excludedAtMs = step.attempt.before.excludedAtMs ?? (input.hasSettled ? -this.#settleMs : this.#nowMs)
+      this.#excludedAtMs = step.attempt.before.excludedAtMs ?? (input.hasSettled ? -Infinity : this.#nowMs)
   }
 
   get warnings(): string[] {
@@ -64,20 +66,25 @@ export class Balancers {
   /** The first drain of a node waits if the load balancers may not have found any other node yet. */
   async whyTooEarly(): Promise<string[]> {
     const { step, input, node } = this.#context
-    if (input.tiedPods !== 'later' || this.#nowMs >= DISCOVERY_SECONDS * 1000) return []
+    if (input.tiedPods !== 'later') return []
     const services = await this.#reader.services(this.#pods.all)
-    if (this.#settleMs === 0 && !services.some(({ hasBalancer }) => hasBalancer)) return []
+    const seconds = Math.max(DISCOVERY_SECONDS, await this.#defaultSeconds(this.#pods.all, 'onlyCluster'))
+    if (this.#nowMs >= seconds * 1000 || !(this.#askedSeconds || services.some((one) => one.hasBalancer))) return []
     const known = await step.connections.cluster.recentNodes(step.attempt.signal)
     const nodes = known.map((one) => (one.name === node.current.name ? node.current : one))
     if (!mayHaveOnlyNewTargets(nodes, node.current.name)) return []
-    return [`external load balancers have ${DISCOVERY_SECONDS} s to find the other nodes`]
+    return [`external load balancers have ${seconds} s to find the other nodes`]
   }
 
   /** Sets or removes the label as this turn needs it. Returns, by UID, why a due pod must not be evicted yet. */
   async hold(turn: EvictionTurn): Promise<Map<string, string>> {
     const { owner, node } = this.#context
     if (await this.#isUnused()) return new Map()
-    this.#routes = owner.isImminent?.() ? [] : await this.#reader.routesTo(this.#pods.all, turn.due)
+    const discoverySeconds = Math.max(DISCOVERY_SECONDS, await this.#defaultSeconds(this.#pods.all))
+    this.#routes = owner.isImminent?.() ? [] : await this.#reader.routesTo(this.#pods.all, turn.due, discoverySeconds)
+    // For the last pod of a Service, the wait would only lengthen the outage.
+    const spare = this.#pods.all.filter((pod) => !this.#routes.some((one) => one.pod === pod && one.others === 'none'))
+    this.#settleMs = (this.#askedSeconds ?? (await this.#defaultSeconds(spare))) * 1000
     const { exclude, afterSettle, afterDiscovery, unsettled } = balancerTurn({
       ...turn,
       routes: this.#routes,
@@ -114,17 +121,24 @@ export class Balancers {
     return this.#context.step.attempt.sinceScheduledMs()
   }
 
-  /** Each notice has room for one settle time at its start. */
+  async #defaultSeconds(pods: readonly PodRecord[], only?: 'onlyCluster'): Promise<number> {
+    const { input, node } = this.#context
+    // The mark lacks the label if another client keeps the node out of all load balancers, as kubeadm does.
+    const mark = node.current.marks.attempt ?? node.current.noticeMark
+    if (this.#askedSeconds !== null || this.#refusal || (mark && !isExcluded(mark.added))) return 0
+    const services = (await this.#reader.services(pods)).filter(({ isLocal }) => !(only && isLocal))
+    const isNeeded = services.some((one) => pods.some((pod) => needsSettle(one, pod, input.node?.strategy !== 'drain')))
+    return isNeeded ? defaultSettleSeconds(input.policy.timeoutSeconds) : 0
+  }
+
+  /** Each notice has room for the user's settle time at its start. The default shortens no grace period. */
   readonly #mayWait = (pod: PodRecord): boolean =>
-    this.#nowMs < this.#settleMs || this.#context.owner.mayWait?.(pod) !== false
+    this.#nowMs < (this.#askedSeconds ?? 0) * 1000 || this.#context.owner.mayWait?.(pod) !== false
 
   /** True if the label can come with the last write before the stop, which saves a request. */
   async #isUnused(): Promise<boolean> {
-    return (
-      this.#settleMs === 0 &&
-      !this.#context.owner.isImminent?.() &&
-      (await this.#reader.services(this.#pods.all)).length === 0
-    )
+    if (this.#askedSeconds || this.#context.owner.isImminent?.()) return false
+    return (await this.#reader.services(this.#pods.all)).length === 0
   }
 
   async #isRefused({ due, isLast }: EvictionTurn): Promise<boolean> {
@@ -139,7 +153,7 @@ export class Balancers {
     await node.setExcluded(exclude).catch((error: unknown) => {
       if (!exclude || !(error instanceof PortError) || error.kind !== 'refused' || error.notAllowed) throw error
       // With this setting, the user has asked for the label.
-      if (this.#settleMs > 0) throw error
+      if (this.#askedSeconds) throw error
       this.#refusal = error.message
     })
     if (!isExcluded(node.current)) this.#excludedAtMs = null

@@ -56,7 +56,7 @@ export class RouteReader {
     return [...this.#services.values()].flatMap((services) => services ?? [])
   }
 
-  async routesTo(pods: readonly PodRecord[], due: readonly PodRecord[]): Promise<Route[]> {
+  async routesTo(pods: readonly PodRecord[], due: readonly PodRecord[], discoverySeconds: number): Promise<Route[]> {
     const routes: Route[] = []
     for (const service of await this.services(pods)) {
       const served = pods.filter((pod) => servesFor(service, pod))
@@ -66,7 +66,7 @@ export class RouteReader {
       // A pod is often due because its successor has just become Ready.
       if (this.#others.get(service) === 'none' && served.some((pod) => due.some(({ uid }) => uid === pod.uid)))
         this.#others.delete(service)
-      const others = this.#others.get(service) ?? (await this.#readOthers(service))
+      const others = this.#others.get(service) ?? (await this.#readOthers(service, discoverySeconds))
       this.#others.set(service, others)
       routes.push(...served.map((pod) => ({ pod, others })))
     }
@@ -81,7 +81,7 @@ export class RouteReader {
     this.#readAtMs = performance.now()
   }
 
-  async #readOthers({ namespace, selector }: ExternalService): Promise<Route['others']> {
+  async #readOthers({ namespace, selector }: ExternalService, discoverySeconds: number): Promise<Route['others']> {
     if (selector === null || this.#otherNodes.size === 0) return 'none'
     const { connections, attempt } = this.#step
     const pods: PodRecord[] = []
@@ -90,6 +90,6 @@ export class RouteReader {
       (pod) => pods.push(pod),
       attempt.signal,
     )
-    return othersAmong(pods, this.#otherNodes, attempt.sinceScheduledMs() / 1000)
+    return othersAmong(pods, this.#otherNodes, attempt.sinceScheduledMs() / 1000, discoverySeconds)
   }
 }

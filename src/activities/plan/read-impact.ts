@@ -1,12 +1,13 @@
 import { poolCapacities } from '../../core/capacity/pool-capacity.ts'
 import { shortageFindings, undoShortageWarnings } from '../../core/capacity/shortage.ts'
 import type { Work } from '../../core/choice/work.ts'
+import { isExcluded } from '../../core/drain/routes.ts'
 import { asReturned, asWorking } from '../../core/drain/ties.ts'
 import { isRefusal } from '../../core/findings/finding.ts'
 import { firstOfEachReason } from '../../core/findings/summaries.ts'
 import { unreadyPods } from '../../core/forecast/blocking-budgets.ts'
 import { movedPods, planImpact } from '../../core/forecast/impact.ts'
-import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../core/forecast/load-balancers.ts'
+import { BALANCERS_UNCHECKED, settleFindings } from '../../core/forecast/load-balancers.ts'
 import { mayGetNode } from '../../core/forecast/pending-pods.ts'
 import { tryDrains } from '../../core/forecast/trial.ts'
 import { takesDown } from '../../core/model/batch.ts'
@@ -58,8 +59,10 @@ export async function readImpact(
   const planned = await readDrainFacts(input, works, planPods, readBudgets, isPreview)
   const { facts: all, disturbed, resizes } = planned
   const { nodes, drains } = all
-  const drained = nodes.filter(({ name }) => drains.has(name))
-  const services = mayCutOffBalancers(drained, spec.drain) ? await readExternalServices(step, null) : []
+  const balanced = new Set(nodes.flatMap((node) => (drains.has(node.name) && !isExcluded(node) ? node.name : [])))
+  const hasDefault = spec.drain.loadBalancerSettleSeconds === null && balanced.size > 0
+  const services = hasDefault ? await readExternalServices(step, null) : []
+  const served = pods.filter(({ nodeName }) => balanced.has(nodeName ?? ''))
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const trial = await withPauses(step.attempt, tryDrains(all))
   const placed = pods.filter(({ nodeName }) => nodeName !== null)
@@ -82,7 +85,7 @@ export async function readImpact(
       ...planned.ofVolumes.filter((one) => !isRefusal(one)),
       ...shortages,
       ...effects,
-      ...settleAdvice(services ?? []),
+      ...settleFindings(services ?? [], served, spec),
     ],
     unchecked: [...(services === null ? [BALANCERS_UNCHECKED] : []), ...planned.unchecked, ...unchecked],
     refused,

@@ -1,5 +1,6 @@
 import type { PodRecord } from '../model/pods.ts'
-import type { Route } from './routes.ts'
+import { belongsToNode } from '../workloads/room.ts'
+import { type ExternalService, type Route, servesFor } from './routes.ts'
 
 /** Where a drain stands in its order. */
 export interface EvictionTurn {
@@ -15,7 +16,7 @@ export interface EvictionTurn {
 export interface BalancerFacts extends EvictionTurn {
   readonly routes: readonly Route[]
   readonly isExcluded: boolean
-  /** True if the spec has `drain.loadBalancerSettle`. */
+  /** True if this node has a settle time. */
   readonly settles: boolean
   /** True if a disruption budget would refuse one of the last evictions. */
   readonly isRefused: boolean
@@ -32,6 +33,16 @@ export interface BalancerTurn {
   readonly afterDiscovery: readonly PodRecord[]
   /** The due pods that get no settle time, because it would cut off another Service. */
   readonly unsettled: readonly PodRecord[]
+}
+
+/** The time of the clouds' slowest health checks. A drain can wait three times within its time limit. */
+export function defaultSettleSeconds(timeoutSeconds: number): number {
+  return Math.min(60, Math.floor(timeoutSeconds / 4))
+}
+
+/** True if the default applies to this pod. A node that does not stop still passes requests on, and keeps its own pods. */
+export function needsSettle(service: ExternalService, pod: PodRecord, stopsNode: boolean): boolean {
+  return service.hasBalancer && servesFor(service, pod) && (stopsNode || (service.isLocal && !belongsToNode(pod)))
 }
 
 /**

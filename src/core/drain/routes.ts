@@ -53,17 +53,18 @@ export function othersAmong(
   pods: readonly PodRecord[],
   otherNodes: ReadonlySet<string>,
   drainSeconds = Infinity,
+  discoverySeconds = DISCOVERY_SECONDS,
 ): Route['others'] {
   const others = pods.filter(
     ({ ready, terminating, nodeName }) => ready && !terminating && otherNodes.has(nodeName ?? ''),
   )
   if (others.length === 0) return 'none'
-  if (others.length === 1 && others.every(belongsToNode) && drainSeconds < DISCOVERY_SECONDS) return 'new'
+  if (others.length === 1 && others.every(belongsToNode) && drainSeconds < discoverySeconds) return 'new'
   // The clock of a kubelet can be ahead.
-  const isNew = ({ readySeconds }: PodRecord): boolean => Math.abs(readySeconds ?? Infinity) < DISCOVERY_SECONDS
+  const isNew = ({ readySeconds }: PodRecord): boolean => Math.abs(readySeconds ?? Infinity) < discoverySeconds
   return others.every(isNew) ? 'new' : 'serving'
 }
 
-export function isExcluded({ labels }: Pick<NodeRecord, 'labels'>): boolean {
+export function isExcluded({ labels }: { readonly labels: object }): boolean {
   return EXCLUDE_FROM_LOAD_BALANCERS in labels
 }

@@ -1,15 +1,15 @@
+import { defaultSettleSeconds, needsSettle } from '../drain/balancer-turn.ts'
 import type { ExternalService } from '../drain/routes.ts'
 import { impact } from '../findings/effects.ts'
 import { type Finding, note } from '../findings/finding.ts'
-import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.ts'
-import { podName } from '../model/pods.ts'
-import type { DrainPolicy } from '../model/spec.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
+import type { RolloutSpec } from '../model/spec.ts'
 import { sayNames } from '../text/lists.ts'
 
 export const BALANCERS_UNCHECKED: Finding = note(
   'loadBalancersUnchecked',
   'cluster',
-  'noderoll did not check whether load balancers need drain.loadBalancerSettle, because it may not list services',
+  'noderoll will not wait for load balancers, because it may not list services',
   'Add this rule to its ClusterRole: {apiGroups: [""], resources: [services], verbs: [list]}',
 )
 
@@ -19,23 +19,21 @@ export const ROUTES_UNCHECKED: Finding = {
     'noderoll took nodes out of their load balancers without a check for pods that need them, because it may not list services',
 }
 
-/** True if a load balancer could use one of these nodes, and their drains would not wait for it. */
-export function mayCutOffBalancers(
-  drained: readonly NodeRecord[],
-  { loadBalancerSettleSeconds }: DrainPolicy,
-): boolean {
-  return loadBalancerSettleSeconds === 0 && drained.some(({ labels }) => !(EXCLUDE_FROM_LOAD_BALANCERS in labels))
-}
-
-export function settleAdvice(external: readonly ExternalService[]): Finding[] {
-  const services = external.filter(({ hasBalancer }) => hasBalancer).map(podName)
-  if (services.length === 0) return []
+/** Names the default wait, and the Services that it cannot protect. `pods` are those of the drained nodes. */
+export function settleFindings(
+  external: readonly ExternalService[],
+  pods: readonly PodRecord[],
+  { drain, job }: Pick<RolloutSpec, 'drain' | 'job'>,
+): Finding[] {
+  const [stops, seconds] = [job?.drain === undefined, defaultSettleSeconds(drain.timeoutSeconds)]
+  const awaited = external.filter((one) => pods.some((pod) => needsSettle(one, pod, stops)))
+  const exposed = external.filter((one) => stops && one.hasBalancer && !(one.isLocal && one.selector))
+  const line = (services: readonly ExternalService[], does: string, remedy?: string): Finding[] => {
+    const names = sayNames(services.map(podName))
+    return services.length === 0 ? [] : [impact('loadBalancer', names, `${does} Service ${names}`, remedy)]
+  }
   return [
-    impact(
-      'loadBalancer',
-      sayNames(services),
-      `a load balancer can still send requests to a node that noderoll drains (Service ${sayNames(services)})`,
-      'Set drain.loadBalancerSettle to the time that it needs to remove a node, for example 60s',
-    ),
+    ...line(awaited, `load balancers get up to ${seconds} s to stop using each node with a pod of`),
+    ...line(exposed, 'any node that stops can lose requests for', 'To wait on each node, set drain.loadBalancerSettle'),
   ]
 }

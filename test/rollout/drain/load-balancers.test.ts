@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.ts'
 import { withSentences } from '../../support/plan-sentences.ts'
+import { provisionBalancer } from '../../support/rollout/balanced-service.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -41,10 +42,9 @@ describeRollout('drain.loadBalancerSettle', {}, (bed) => {
     await addService('shop', 'LoadBalancer')
     expect((await plan(RESIZE)).impact).toEqual([])
 
-    const status = { loadBalancer: { ingress: [{ hostname: 'shop.example.com' }] } }
-    await bed.kube.api.ok('PATCH', `${SERVICES}/shop/status`, { status })
+    await provisionBalancer(bed.kube.api, 'shop')
     expect((await plan(RESIZE)).impact).toEqual([
-      expect.stringContaining('(Service default/shop). Set drain.loadBalancerSettle'),
+      expect.stringContaining('Service default/shop. To wait on each node, set drain.loadBalancerSettle'),
     ])
     expect((await plan(SETTLED)).impact).toEqual([])
 

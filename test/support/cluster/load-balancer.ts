@@ -12,11 +12,26 @@ import { PORT, type Workload } from './workloads.ts'
 const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
 const SYNC_MS = 500
 
+/** Each change of a node's health needs two checks. The cloud follows a label only after `lagSeconds`. */
+interface Pace {
+  readonly checkSeconds: number
+  readonly lagSeconds: number
+}
+
+const QUICK: Pace = { checkSeconds: 1, lagSeconds: 0 }
+/** The checks of a Network Load Balancer on AWS. A label takes as long as these checks. */
+export const AS_A_CLOUD: Pace = { checkSeconds: 10, lagSeconds: 20 }
+
 /**
  * Runs `action` with a real HAProxy in front of a workload, whose Service gets `externalTrafficPolicy: Local`. Like the
  * load balancer of a cloud, it checks kube-proxy's health port on each node, and uses no node that has the label.
  */
-export async function behindBalancer<T>(cluster: Cluster, { name }: Workload, action: () => Promise<T>): Promise<T> {
+export async function behindBalancer<T>(
+  cluster: Cluster,
+  { name }: Workload,
+  action: () => Promise<T>,
+  { checkSeconds, lagSeconds }: Pace = QUICK,
+): Promise<T> {
   const path = `/api/v1/namespaces/default/services/${name}`
   const { spec } = await cluster.api.ok('PATCH', path, {
     spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local' },
@@ -38,7 +53,7 @@ listen nodes
   timeout client 10s
   timeout server 10s
   option httpchk GET /healthz
-  default-server check port ${spec.healthCheckNodePort} inter 1s rise 2 fall 2
+  default-server check port ${spec.healthCheckNodePort} inter ${checkSeconds}s rise 2 fall 2
 ${cluster.nodes.map((node) => `  server ${node.name} ${node.address}:${spec.ports[0].nodePort} disabled\n`).join('')}`,
   )
   const files = await ensureHaproxy()
@@ -56,7 +71,7 @@ ${cluster.nodes.map((node) => `  server ${node.name} ${node.address}:${spec.port
     })
     const [result] = await Promise.all([
       action().finally(() => ended.abort()),
-      followLabels(cluster, socket, ended.signal),
+      followLabels(cluster, socket, lagSeconds * 1000, ended.signal),
     ])
     return result
   } finally {
@@ -65,16 +80,20 @@ ${cluster.nodes.map((node) => `  server ${node.name} ${node.address}:${spec.port
 }
 
 /** Does the work of a cloud controller. An added node gets requests only after it has passed its health checks. */
-async function followLabels(cluster: Cluster, socket: string, ended: AbortSignal): Promise<void> {
+async function followLabels(cluster: Cluster, socket: string, lagMs: number, ended: AbortSignal): Promise<void> {
   const wasExcluded = new Map<string, boolean>()
+  const queue: { readonly atMs: number; readonly command: string }[] = []
   for (; !ended.aborted; await sleep(SYNC_MS)) {
     for (const { metadata } of await cluster.nodeObjects()) {
       const isExcluded = EXCLUDED in (metadata.labels ?? {})
       if (wasExcluded.get(metadata.name) === isExcluded) continue
+      const atMs = wasExcluded.has(metadata.name) ? performance.now() + lagMs : 0
       wasExcluded.set(metadata.name, isExcluded)
       const changes = isExcluded ? ['state maint'] : ['state drain', 'health down', 'state ready']
-      await send(socket, changes.map((change) => `set server nodes/${metadata.name} ${change}`).join('; '))
+      queue.push({ atMs, command: changes.map((change) => `set server nodes/${metadata.name} ${change}`).join('; ') })
     }
+    const dueCount = queue.filter(({ atMs }) => atMs <= performance.now()).length
+    for (const { command } of queue.splice(0, dueCount)) await send(socket, command)
   }
 }
 

@@ -15,6 +15,12 @@ export async function addBalancedService(
   onTestFinished(async () => void (await api.call('DELETE', `${SERVICES}/${app}`)))
 }
 
+/** Does the work of a cloud controller. */
+export async function provisionBalancer(api: KubeApi, service: string): Promise<void> {
+  const status = { loadBalancer: { ingress: [{ hostname: `${service}.example.com` }] } }
+  await api.ok('PATCH', `${SERVICES}/${service}/status`, { status })
+}
+
 export async function isExcluded(api: KubeApi, node: string): Promise<boolean> {
   return EXCLUDED in ((await api.ok('GET', `/api/v1/nodes/${node}`)).metadata.labels ?? {})
 }

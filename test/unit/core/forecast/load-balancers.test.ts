@@ -1,13 +1,33 @@
 import { expect, it } from 'vitest'
-import { settleAdvice } from '../../../../src/core/forecast/load-balancers.ts'
+import type { ExternalService } from '../../../../src/core/drain/routes.ts'
+import { settleFindings } from '../../../../src/core/forecast/load-balancers.ts'
+import type { RolloutSpec } from '../../../../src/core/model/spec.ts'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.ts'
 
-const BALANCED = { namespace: 'shop', name: 'web', selector: null, isLocal: false, hasBalancer: true }
-const NODE_PORT = { ...BALANCED, name: 'admin', hasBalancer: false }
+const POD = aPod({ labels: { app: 'web' } })
+const selecting = (app: string): ExternalService['selector'] => ({ matchLabels: { app }, matchExpressions: [] })
+const LOCAL = { namespace: 'shop', name: 'web', selector: selecting('web'), isLocal: true, hasBalancer: true }
+const CLUSTER = { ...LOCAL, isLocal: false }
+const ROLLOUT = { drain: { ...DRAIN_POLICY, timeoutSeconds: 900 } }
+const DRAIN = { ...ROLLOUT, job: { drain: {} } } as Pick<RolloutSpec, 'drain' | 'job'>
+
+const WAITS = {
+  reason: 'load balancers get up to 60 s to stop using each node with a pod of Service shop/web',
+  remedy: null,
+}
+const ADVISES = {
+  reason: 'any node that stops can lose requests for Service shop/web',
+  remedy: 'To wait on each node, set drain.loadBalancerSettle',
+}
 
 it.each([
-  ['no Service', [], []],
-  ['only a node port', [NODE_PORT], []],
-  ['a load balancer beside a node port', [NODE_PORT, BALANCED], [{ code: 'loadBalancer', subject: 'shop/web' }]],
-])('the advice to wait for load balancers, with %s', (_, services, findings) => {
-  expect(settleAdvice(services)).toMatchObject(findings)
+  ['only a node port', { ...CLUSTER, hasBalancer: false }, ROLLOUT, []],
+  ['the policy Local', LOCAL, ROLLOUT, [WAITS]],
+  ['the policy Local, and its pods on other nodes', { ...LOCAL, selector: selecting('other') }, ROLLOUT, []],
+  ['the policy Local, and no selector', { ...LOCAL, selector: null }, ROLLOUT, [ADVISES]],
+  ['the policy Cluster', CLUSTER, ROLLOUT, [WAITS, ADVISES]],
+  ['the policy Local, in a drain', LOCAL, DRAIN, [WAITS]],
+  ['the policy Cluster, in a drain', CLUSTER, DRAIN, []],
+])('the plan on load balancers, for a Service with %s', (_, service, spec, findings) => {
+  expect(settleFindings([service], [POD], spec)).toMatchObject(findings)
 })

@@ -215,6 +215,17 @@ it.each([
   expect(isEvicted(aNode('w-1', { ready, notices: [{ ...REBOOT, type }] }))).toBe(expected)
 })
 
+it.each([
+  ['keeps the default with enough time', null, 600, null],
+  ['drops the default with little time', null, 100, 0],
+  ['keeps 0', 0, 600, 0],
+  ['gives a long wait half of the time', 400, 600, 300],
+])('for load balancers, a notice %s', (_, loadBalancerSettleSeconds, leftSeconds, expected) => {
+  const policy = policyForNotice({ ...DRAIN_POLICY, loadBalancerSettleSeconds }, REBOOT, leftSeconds)
+
+  expect(policy.loadBalancerSettleSeconds).toBe(expected)
+})
+
 it('a Spot eviction evicts all pods at once', () => {
   const slow = { ...DRAIN_POLICY, order: { by: 'priority' }, loadBalancerSettleSeconds: 60 } as const
 
