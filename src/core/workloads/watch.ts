@@ -58,12 +58,18 @@ export function standingOf(judged: Judged, before: Clocks | undefined, look: Loo
   const lacking = lackingPods(judged)
   const ofPods = Math.max(0, ...lacking.map(failingSeconds))
   // The watch turns to a workload only once its trouble has lasted. Older trouble may have been repaired since.
-  const unseen = Math.min(ofPods, alarmSeconds(judged.around))
+  const unseen = Math.min(Math.max(ofPods, loopSeconds(judged)), alarmSeconds(judged.around))
   // In a large workload, some pod is always starting.
   const most = judged.verdict === 'harmed' || judged.gaps.every(({ pod }) => pod === null) ? Infinity : ofPods
   const hurtSeconds = before ? Math.min(most, before.hurtSeconds + look.seconds) : unseen
   const downSeconds = state === 'down' ? Math.min(hurtSeconds, (before?.downSeconds ?? unseen) + look.seconds) : 0
   return { judged, state, faulty: lacking.flatMap((pod) => withFault(pod, judged, look)), hurtSeconds, downSeconds }
+}
+
+/** A crash loop shows only at its second crash. It has begun with the first, and the change has gone on since. */
+function loopSeconds(judged: Judged): number {
+  const looping = gapsWith(judged, 'blamed').flatMap(({ pod }) => (pod && isLooping(pod, judged.around) ? pod : []))
+  return Math.max(0, ...looping.map(({ crash }) => crash?.beganSeconds ?? 0))
 }
 
 function stateOf(judged: Judged, pods: PodLookup): Standing['state'] | null {

@@ -59,3 +59,16 @@ it('does not take the restarts of two boots for a crash loop', async () => {
 
   expect(ends).toMatchObject([{ type: 'done' }, { type: 'done', stopped: ['w-1'] }])
 })
+
+it('counts a crash loop from its first crash, and spares the machine whose drain ends later', async () => {
+  const ends = await play({
+    nodes: 4,
+    apps: [
+      { name: 'web', on: ['w-2'], prefers: 'w-1' },
+      { name: 'slow', replicas: 2, on: ['w-3', 'w-4'], stop: 270 },
+    ],
+    bad: { symptom: 120, app: 'web' },
+  })
+
+  expect(ends).toMatchObject([{ type: UNHEALTHY, changed: ['w-1', 'w-2'] }])
+})
