@@ -1,4 +1,5 @@
 import type { Returning } from '../core/drain/returning.ts'
+import type { Losses } from '../core/model/applications.ts'
 import type { Notice } from '../core/model/notice.ts'
 import type { DrainPolicy, Limits, Target } from '../core/model/spec.ts'
 import type { Subscription } from '../core/model/subscription.ts'
@@ -30,7 +31,13 @@ interface TimedJob extends NoticeJob {
  */
 export type NoticeDrain = 'drained' | 'byRollout' | 'withdrawn' | 'tooLate' | 'notNeeded'
 
-export interface NoticeResult {
+export interface NoticeHarm {
+  /** The pods that have stayed on the node, because only an eviction would have lost their data. */
+  readonly staying?: readonly string[]
+  readonly lost?: Losses
+}
+
+export interface NoticeResult extends NoticeHarm {
   readonly drain: NoticeDrain
   /** Why the event of a drained node had to wait for its time. */
   readonly whyNotApproved?: string
@@ -50,7 +57,9 @@ export type NoticeEnd = 'over' | 'stopped' | 'deleted' | Notice
 export interface NoticeActivities {
   reportNotice(job: NoticeJob): Promise<void>
   cordonAnnouncedNode(job: NoticeJob): Promise<'cordoned' | 'byRollout' | 'withdrawn' | 'tooLate'>
-  drainAnnouncedNode(job: TimedJob): Promise<{ readonly kind: 'drained' | 'withdrawn'; readonly returning?: Returning }>
+  drainAnnouncedNode(
+    job: TimedJob,
+  ): Promise<NoticeHarm & { readonly kind: 'drained' | 'withdrawn'; readonly returning?: Returning }>
   approveNotice(job: TimedJob & { readonly returning?: Returning }): Promise<NoticeApproval>
   awaitNoticeEnd(job: NoticeJob & { readonly wasWithdrawn: boolean }): Promise<NoticeEnd>
   verifyAnnouncedNode(job: NoticeJob): Promise<void>

@@ -7,6 +7,7 @@ import { strictOption, verboseOption } from './input/plan-options.ts'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.ts'
 import type { ExitCode } from './output/exit-codes.ts'
 import { sayFirstLine } from './output/first-line.ts'
+import { askingForLosses } from './session/ask-for-losses.ts'
 import { connectedLocally } from './session/connected.ts'
 import type { LocalSession } from './session/local-session.ts'
 import type { RecordOptions } from './session/run-record.ts'
@@ -16,7 +17,7 @@ const ABOUT = `
 This command needs no worker and no Temporal server, and uses your own rights.
 Ctrl-C stops the rollout safely. After a crash, repeat the command to continue.`
 
-export const yesOption = (): Option => new Option('-y, --yes', 'Answer all questions with yes')
+export const yesOption = (): Option => new Option('-y, --yes', 'Answer each question with yes, but accept no loss')
 
 export const reportOption = (): Option =>
   new Option('--report <file>', 'Write a .md, .html or .json report; repeat it for several').argParser(addPath)
@@ -43,7 +44,7 @@ export function addRun(program: Command): void {
       const options = command.optsWithGlobals<RunOptions & RecordOptions & JobOptions & FileOption>()
       const path = specPathOf(spec, options)
       if (options.report) (await import('./report/files.ts')).checkReportPaths(options.report, path)
-      process.exitCode = await run(await readJob(path, options), options)
+      process.exitCode = await askingForLosses(options, async (given) => run(await readJob(path, given), given))
     })
 }
 

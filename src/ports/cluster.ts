@@ -1,4 +1,5 @@
 import type { Permission } from '../core/access/permissions.ts'
+import type { Permit } from '../core/drain/permit.ts'
 import type { ExternalService } from '../core/drain/routes.ts'
 import type { Delay } from '../core/drain/standing.ts'
 import type { AttachmentRecord, DeletedClaim, VolumeRecord } from '../core/drain/volumes.ts'
@@ -95,13 +96,15 @@ export interface Cluster extends Workloads, PodMoves {
   /** By `namespace/name`, each Job and CronJob, with the CronJob that owns it. Null without the permission. */
   jobOwners(signal: Deadline): Promise<ReadonlyMap<string, string | null> | null>
   /** Evicts the pod with this UID. If `graceSeconds` is null, the pod's own grace period applies. */
-  evict(pod: PodRecord, graceSeconds: number | null, signal: Deadline): Promise<EvictionAnswer>
+  evict(pod: Permit, graceSeconds: number | null, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of `evict`. It takes nothing from a disruption budget. */
   tryEviction(pod: PodRecord, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of the pod that its ReplicaSet or StatefulSet would create after an eviction. */
   trySuccessor(pod: PodRecord, signal: Deadline): Promise<Denial | 'admitted' | 'unknown'>
   /** Deletes this pod, even if a PodDisruptionBudget protects it. `tryOnly` means a dry run. */
-  deletePod(pod: PodRecord, tryOnly: boolean, signal: Deadline): Promise<DeletionAnswer>
+  deletePod(
+    ...call: [pod: Permit, tryOnly: false, Deadline] | [pod: PodRecord, tryOnly: true, Deadline]
+  ): Promise<DeletionAnswer>
   /** Returns the PodDisruptionBudgets of a namespace, or of all namespaces if `namespace` is null. */
   budgets(namespace: string | null, signal: Deadline): Promise<BudgetRecord[]>
   /** Returns the Services of the types `LoadBalancer` and `NodePort`. */

@@ -1,4 +1,5 @@
 import type { PodChange } from '../core/drain/detached.ts'
+import type { Permit } from '../core/drain/permit.ts'
 import type { DeploymentRecord } from '../core/drain/start-first.ts'
 import type { QuotaRoom } from '../core/forecast/successor-room.ts'
 import type { PodRecord } from '../core/model/pods.ts'
@@ -11,7 +12,7 @@ export interface PodMoves {
   /** Changes the pod with this UID, if it still exists. `dryRun` only tries the permission. */
   patchPod(pod: PodRecord, change: PodChange | 'dryRun', signal: Deadline): Promise<void>
   /** Lets the kubelet end this pod, if it still exists. No budget is asked, and the object of the pod stays. */
-  stopPod(pod: PodRecord, mode: 'now' | 'dryRun', signal: Deadline): Promise<void>
+  stopPod(...call: [pod: Permit, mode: 'now', Deadline] | [pod: PodRecord, mode: 'dryRun', Deadline]): Promise<void>
   /** Returns the reason of a recent event that says why no container starts, such as `FailedMount`. */
   startFaultOf(pod: PodRecord, signal: Deadline): Promise<string | null>
   /** Returns the PersistentVolumes that Kubernetes has lately refused to attach to a second node. */

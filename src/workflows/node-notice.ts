@@ -2,9 +2,10 @@ import { TemporalFailure } from '@temporalio/common'
 import { continueAsNew, isCancellation, setCurrentDetails, setHandler } from '@temporalio/workflow'
 import { type Failed, failedOf, failure } from '../api/failures.ts'
 import { waitingSignal } from '../api/messages.ts'
-import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.ts'
+import { LONGEST_EVENT_SECONDS, type NoticeHarm, type NoticeJob, type NoticeResult } from '../api/notices.ts'
 import { LEAD_SECONDS, needsDrain } from '../core/model/notice.ts'
 import { drainEndsAtMs } from '../core/notices/notice-drain.ts'
+import { sayNames } from '../core/text/lists.ts'
 import { inWebUi } from '../core/text/printable.ts'
 import { withActivityErrors } from './activity-errors.ts'
 import { notifyOfEnd, notifyOfFailure, notifyOfStart } from './notice-notifications.ts'
@@ -44,12 +45,15 @@ async function prepare(job: NoticeJob): Promise<Prepared> {
   if (cordon !== 'byRollout') await notifyOfStart(job)
   if (cordon !== 'cordoned') return { drain: cordon }
   const timed = { ...job, endsAtMs: drainEndsAtMs(job.notice, Date.now()) }
+  let harm: NoticeHarm = {}
   for (let round = 1; ; round++) {
-    const { kind: drain, returning } = await step('drainAnnouncedNode', options, timed)
-    if (drain === 'withdrawn') return { drain }
+    const { kind: drain, returning, ...found } = await step('drainAnnouncedNode', options, timed)
+    harm = { ...found, ...harm }
+    if (drain === 'withdrawn') return { drain, ...harm }
+    if (harm.staying) return { drain, ...harm, whyNotApproved: `pod ${sayNames(harm.staying)} stays with its data` }
     const approval = await step('approveNotice', options, { ...timed, returning })
-    if (approval.kind === 'approved') return { drain }
-    if (approval.kind === 'withheld') return { drain, whyNotApproved: approval.why }
+    if (approval.kind === 'approved') return { drain, ...harm }
+    if (approval.kind === 'withheld') return { drain, ...harm, whyNotApproved: approval.why }
     if (round === MOST_ROUNDS) throw failure('DrainBlocked', `${job.nodeName} did not stay empty: ${approval.why}`)
   }
 }

@@ -1,6 +1,7 @@
 import type { Failed } from '../api/failures.ts'
 import type { NoticeDrain, NoticeJob, NoticeResult } from '../api/notices.ts'
 import type { Notification } from '../core/monitoring/notification.ts'
+import { sayNames } from '../core/text/lists.ts'
 import { notify } from './monitoring/notify.ts'
 
 const DRAINS: Readonly<Partial<Record<NoticeDrain, string>>> = {
@@ -28,8 +29,13 @@ export function notifyOfFailure(job: NoticeJob, { type, message }: Failed): Prom
 
 /** Returns `result`. Sends nothing for the event of a rollout, which has its own notifications. */
 export async function notifyOfEnd(job: NoticeJob, result: NoticeResult): Promise<NoticeResult> {
-  const { drain, whyNotApproved, node } = result
-  const lines = [DRAINS[drain], whyNotApproved && `noderoll did not approve the event: ${whyNotApproved}`, NODES[node]]
+  const { drain, whyNotApproved, node, lost } = result
+  const lines = [
+    DRAINS[drain],
+    lost && `The event has cost the local data or the work of ${sayNames([...lost.data, ...lost.pods])}`,
+    whyNotApproved && `noderoll did not approve the event: ${whyNotApproved}`,
+    NODES[node],
+  ]
   if (drain !== 'byRollout') await send(job, 'done', 'is over', lines)
   return result
 }

@@ -1,7 +1,7 @@
 import { rolesOf } from '../../core/cluster/drain-roles.ts'
 import type { MoveFacts } from '../../core/forecast/old-nodes.ts'
 import type { NodeDrain } from '../../core/model/node-drain.ts'
-import type { WorkloadPolicy } from '../../core/model/spec.ts'
+import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.ts'
 import { unlessForbidden } from '../../ports/errors.ts'
 import type { ClusterPods } from '../../ports/workloads.ts'
 import type { Step } from '../run/define-step.ts'
@@ -13,11 +13,14 @@ export async function readMove(
   { nodes, members }: ClusterFacts,
   drain: NodeDrain,
   workloads: WorkloadPolicy,
+  policy: DrainPolicy | undefined,
 ): Promise<MoveFacts & { readonly pods: ClusterPods }> {
-  const [pods, templates, volumes] = await Promise.all([
+  const [pods, templates, volumes, listed] = await Promise.all([
     cluster.allPods('recent', signal),
     cluster.podTemplates(signal),
     unlessForbidden(cluster.volumes(signal), () => null),
+    cluster.allWorkloads(signal, 'recent'),
   ])
-  return { ...rolesOf(members), drain, nodes, pods, workloads, templates, volumes }
+  const rules = listed === 'forbidden' ? [] : listed
+  return { ...rolesOf(members), drain, nodes, pods, workloads, templates, volumes, policy, rules }
 }

@@ -27,11 +27,11 @@ export class NodePods {
   #found: readonly PodRecord[] | undefined
 
   constructor(context: DrainContext) {
-    const { step, input, node, wake } = context
+    const { step, input, node, owner, wake } = context
     const { cluster } = step.connections
     this.#context = context
     this.last = new LastPods(context)
-    this.#sort = podSorter(cluster, input.policy)
+    this.#sort = podSorter(cluster, input.policy, owner.mayWait)
     // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the
     // workflow repeats the drain, which then reads the pods from the API server.
     this.#pods = cluster.keepPodsOn(node.current.name, wake, input.isRepeated !== true)

@@ -1,4 +1,6 @@
 import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.ts'
+import { NO_LOSS, permit } from '../../core/drain/permit.ts'
+import { MOVED } from '../../core/drain/what-ends.ts'
 import { type PodRecord, podName } from '../../core/model/pods.ts'
 import { portErrorKind } from '../../ports/errors.ts'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.ts'
@@ -57,7 +59,8 @@ async function reattachOne(step: LeaseStep, pod: PodRecord): Promise<string | nu
     return null
   }
   // Kubernetes would have deleted the pod together with its ReplicaSet.
-  const answer = await cluster.evict(pod, null, attempt.signal)
+  const orphan = permit(pod, MOVED, { ...NO_LOSS, isUnavoidable: true })
+  const answer = orphan ? await cluster.evict(orphan, null, attempt.signal) : { why: 'it has another owner' }
   return 'why' in answer
     ? `its ReplicaSet no longer exists, and the API server refused the eviction (${answer.why})`
     : null

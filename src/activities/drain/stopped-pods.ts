@@ -1,3 +1,5 @@
+import { NO_LOSS, permit } from '../../core/drain/permit.ts'
+import { MOVED } from '../../core/drain/what-ends.ts'
 import { type PodRecord, podName } from '../../core/model/pods.ts'
 import { PortError } from '../../ports/errors.ts'
 import { inParallel } from '../../ports/in-parallel.ts'
@@ -31,7 +33,7 @@ export async function removeStoppedPods(step: Step, nodes: readonly string[]): P
   async function removeFrom(node: string): Promise<PodRecord[]> {
     for (;;) {
       const pods = await cluster.podsOn(node, attempt.signal)
-      for (const pod of pods.filter(({ stop }) => stop === 'stopped')) {
+      for (const pod of pods.flatMap((one) => (one.stop === 'stopped' && permit(one, MOVED, NO_LOSS)) || [])) {
         attempt.mayStillAct()
         await cluster.evict(pod, null, attempt.signal)
       }

@@ -5,6 +5,8 @@ import { type Returning, withLastEvictions } from '../../core/drain/returning.ts
 import { exclusionForNotice } from '../../core/marks/exclusion.ts'
 import { NOTHING } from '../../core/marks/transition.ts'
 import type { NodeRecord } from '../../core/model/node.ts'
+import { type PodRecord, podName } from '../../core/model/pods.ts'
+import type { DrainPolicy } from '../../core/model/spec.ts'
 import {
   graceWithin,
   hasTimeToWait,
@@ -14,7 +16,10 @@ import {
 } from '../../core/notices/notice-drain.ts'
 import { cordonForNotice } from '../../core/notices/notice-mark.ts'
 import { currentNotice } from '../../core/notices/notice-state.ts'
+import { bounded } from '../../core/text/lists.ts'
+import { belongsToNode } from '../../core/workloads/room.ts'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.ts'
+import { PodGate } from '../data/pod-gate.ts'
 import { drain } from '../drain/drain.ts'
 import type { DrainOwner } from '../drain/drain-owner.ts'
 import { removeStoppedPods } from '../drain/stopped-pods.ts'
@@ -71,10 +76,16 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
       const listening = { ...step, attempt: { ...attempt, waitsFor } }
       const sinceMs = Context.current().info.scheduledTimestampMs
       const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs }
-      const { evicted } = await drain(listening, { policy, limitSeconds, pace }, await confirm(), owner)
+      const [node, kept] = [await confirm(), await podsWithData(step, job.nodeName, policy)]
+      const input = { policy: { ...policy, keptPods: kept.map(({ uid }) => uid) }, limitSeconds, pace }
+      const { evicted, losses } = await drain(listening, input, node, owner)
       await exclude()
+      const harm = {
+        ...(kept.length > 0 && { staying: bounded(kept.map(podName)) }),
+        ...(losses && losses.data.length + losses.pods.length > 0 && { lost: losses }),
+      }
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
-      return { kind: 'drained', returning }
+      return { kind: 'drained', returning, ...harm }
     } catch (error) {
       if (error instanceof Withdrawn) {
         await removeStoppedPods(step, [job.nodeName])
@@ -87,3 +98,11 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
     }
   },
 )
+
+/** An eviction would lose their data, which the restart of their machine keeps. */
+async function podsWithData(step: Step, node: string, policy: DrainPolicy): Promise<PodRecord[]> {
+  const [gate, kept] = [new PodGate(step, policy), [] as PodRecord[]]
+  const pods = policy.keepsDisk ? await step.connections.cluster.podsOn(node, step.attempt.signal) : []
+  for (const pod of pods) if (!belongsToNode(pod) && (await gate.keepsForData(pod))) kept.push(pod)
+  return kept
+}

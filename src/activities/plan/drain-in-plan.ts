@@ -77,6 +77,6 @@ export async function nodesOfDrain({ step, spec, facts, workloads }: PlanInput):
 }
 
 async function moveFindings(step: Step, spec: RolloutSpec, facts: ClusterFacts, after: PodLookup): Promise<Finding[]> {
-  const move = await readMove(step, facts, spec.job?.drain ?? {}, workloadPolicy(spec))
+  const move = await readMove(step, facts, spec.job?.drain ?? {}, workloadPolicy(spec), spec.drain)
   return [...deschedulerFindings(move.templates ?? []), ...knownDoubts({ ...move, after }).doubts.map(doubtInPlan)]
 }

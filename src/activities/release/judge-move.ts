@@ -3,10 +3,10 @@ import { doubtsAfterMove, unseenJobs } from '../../core/forecast/move-doubts.ts'
 import type { Aftermath } from '../../core/model/applications.ts'
 import type { Change } from '../../core/model/change.ts'
 import type { DrainAccount, StoredDrain } from '../../core/model/node-drain.ts'
-import type { WorkloadPolicy } from '../../core/model/spec.ts'
+import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.ts'
 import { bounded } from '../../core/text/lists.ts'
 import { belongsToNode } from '../../core/workloads/room.ts'
-import { byWorkload } from '../../core/workloads/workload.ts'
+import { byWorkload, DEFAULT_POLICY } from '../../core/workloads/workload.ts'
 import { withReceivers } from '../cluster/drain-facts.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
 import { readMove } from '../cluster/read-move.ts'
@@ -23,11 +23,11 @@ export async function judgeMove(
   step: Step,
   facts: ClusterFacts,
   { drain: stored = {}, workloads, since }: Change,
-  policy: WorkloadPolicy,
+  policies: { readonly workloads?: WorkloadPolicy; readonly drain?: DrainPolicy } | undefined,
   { others }: Aftermath = {},
 ): Promise<Judged> {
   const sinceMs = Date.parse(since)
-  const move = await readMove(step, facts, stored, policy)
+  const move = await readMove(step, facts, stored, policies?.workloads ?? DEFAULT_POLICY, policies?.drain)
   const seen = { ...stored, ...faultsSoFar(stored, facts, move) }
   const drain = { ...seen, ...(await withEarlierFailures(step, seen, facts.record.value)) }
   const end = { drain, moved: workloads.map(({ id }) => id), seconds: (Date.now() - sinceMs) / 1000 }

@@ -38,7 +38,7 @@ function selectionOptions(): Option[] {
 }
 
 export function acceptDataLossOption(): Option {
-  return new Option('--accept-data-loss <name>', 'Give up the data of NAMESPACE/WORKLOAD, or a volume').argParser(names)
+  return new Option('--accept-data-loss <name>', 'Give up NAMESPACE/NAME, its :/FOLDER, or a volume').argParser(names)
 }
 
 /** Adds to what the spec gives up. Only the name of a workload has a slash. */

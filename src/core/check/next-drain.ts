@@ -1,5 +1,5 @@
 import type { ImpactFacts } from '../forecast/impact-facts.ts'
-import { dataAtRisk } from '../forecast/lost-files.ts'
+import { foldersAtRisk } from '../forecast/lost-files.ts'
 import { parseSelector } from '../model/label-selector.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
@@ -30,9 +30,8 @@ export function nextDrain(
   )
   const harmed = nodesOf(findings.filter(({ code, noderoll }) => code === 'noOtherNode' && noderoll === 'yes'))
   const { isUnavoidable: _, ...policy } = facts.policy
-  const atRisk = (nodes: readonly NodeRecord[]): string[] => [
-    ...dataAtRisk({ ...facts, policy, pods: nodes.flatMap(({ name }) => lookup.on(name)) }).keys(),
-  ]
+  const atRisk = (nodes: readonly NodeRecord[]): string[] =>
+    foldersAtRisk({ ...facts, policy, pods: nodes.flatMap(({ name }) => lookup.on(name)) })
   const erases = (node: NodeRecord): boolean => atRisk([node]).length > 0
   const toDrain = (drain: NodeDrain, nodes: readonly NodeRecord[]): NextDrain => ({
     arguments: [

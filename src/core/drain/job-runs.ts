@@ -4,7 +4,7 @@ import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { matchesPattern } from '../text/pattern.ts'
 import { workloadOf } from '../workloads/workload.ts'
-import { nameToAccept } from './pod-data.ts'
+import { nameToAccept } from './loss-names.ts'
 
 /** A CronJob names each Job after its minute. */
 const MINUTE_OF_RUN = /-\d{8}$/

@@ -3,7 +3,7 @@ import { type PodRecord, podName } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import { sayNames } from '../text/lists.ts'
 import { isAwaitedJob, mustFinish, selectsPod } from './filters.ts'
-import { givingUp, nameToAccept } from './pod-data.ts'
+import { givingUp, nameOfRuns } from './loss-names.ts'
 
 const MORE_TIME_SECONDS = 3_600
 
@@ -32,7 +32,7 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): 
     isAwaitedJob(pod, policy) || mustFinish(pod, policy) || policy.waitCompleted.some((one) => selectsPod(one, pod))
   const jobs = pods.filter((pod) => !pod.terminating && waitsForEnd(pod))
   const timeout = `${Math.max(MORE_TIME_SECONDS, Math.ceil(2 * policy.timeoutSeconds))}s`
-  const lastRuns = jobs.filter((pod) => mustFinish(pod, policy)).map(nameToAccept)
+  const lastRuns = jobs.filter((pod) => mustFinish(pod, policy) || isAwaitedJob(pod, policy)).map(nameOfRuns)
   const forJobs: (Remedy | false)[] = [
     {
       kind: 'wait',
@@ -40,13 +40,7 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): 
       spec: { drain: { timeout } },
       isCure: true,
     },
-    jobs.some((pod) => isAwaitedJob(pod, policy)) &&
-      risky('relax', {
-        text: 'use drain.barePods: evict',
-        spec: { drain: { barePods: 'evict' } },
-        risk: 'all pods without a controller lose their work and their local data',
-      }),
-    lastRuns.length > 0 && givingUp([...new Set(lastRuns)], policy, 'that work is lost'),
+    lastRuns.length > 0 && givingUp(lastRuns, policy, 'that work is lost'),
   ]
   return [
     ...forOverduePods(pods, policy),

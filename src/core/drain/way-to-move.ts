@@ -6,6 +6,7 @@ import { minorOf } from '../model/version.ts'
 import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.ts'
 import { selectsPod } from './disruption-budgets.ts'
 import { operatorKind } from './operator-budgets.ts'
+import { RECREATE } from './run-once.ts'
 import { whySecondWriter } from './start-first.ts'
 import type { Overlap } from './two-writers.ts'
 
@@ -34,8 +35,8 @@ export function mayStopFirst(pod: PodRecord): boolean {
 }
 
 /** A stop needs the webhooks for pods. noderoll may not read who serves them, but such a server has no data. */
-export function mayServeWebhook({ claims, writesTo, mayOverlap }: PodRecord): boolean {
-  return claims.length === 0 && (writesTo === undefined || mayOverlap === true)
+export function mayServeWebhook({ claims, writesTo }: PodRecord): boolean {
+  return claims.length === 0 && (writesTo === undefined || writesTo === RECREATE)
 }
 
 export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
@@ -43,11 +44,7 @@ export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
   const isOnlyWriter = mayStopFirst(pod) && whySecondWriter(pod, facts.replicas ?? 1) !== null
   if (!isOnlyWriter || isRookDaemon(pod, facts)) return { kind: 'evict' }
   const cause = whyNotStopped(pod, facts)
-  return cause === null ? { kind: 'stopFirst' } : withoutStop(pod, { cause })
-}
-
-export function withoutStop({ mayOverlap }: PodRecord, overlap: Overlap): WayToMove {
-  return mayOverlap ? { kind: 'evict' } : { kind: 'evict', overlap }
+  return cause === null ? { kind: 'stopFirst' } : { kind: 'evict', overlap: { cause } }
 }
 
 function whyNotStopped(pod: PodRecord, { node, graceSeconds, budgets }: MoveFacts): Overlap['cause'] | null {

@@ -1,14 +1,17 @@
+import { isDetached } from '../drain/detached.ts'
+import { servedWorkload } from '../drain/left-down.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { PodRecord, Toleration } from '../model/pods.ts'
+import { SCRATCH_MARK } from '../model/scratch.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
-import { workloadOf } from '../workloads/workload.ts'
+import type { Workload } from '../workloads/workload.ts'
 
 const OS = 'kubernetes.io/os'
 const NODE_NAME = 'metadata.name'
 const EVERY_TAINT: Toleration = { key: '', operator: 'Exists', value: '', effect: '' }
 
 /** What only the workload shows about its next pods. */
-export interface WorkloadRules extends Pick<PodRecord, 'runsAlone'> {
+export interface WorkloadRules extends Pick<Workload, 'runsAlone' | 'scratch'> {
   readonly id: WorkloadId
   /** That of the pod template. */
   readonly nodeName?: string
@@ -20,13 +23,22 @@ export function withHiddenRules(
   nodes: readonly NodeRecord[],
   workloads: readonly WorkloadRules[],
 ): readonly PodRecord[] {
-  const rules = new Map(workloads.flatMap((one) => (one.nodeName || one.runsAlone ? [[one.id, one]] : [])))
+  const rules = new Map(
+    workloads.flatMap((one) => (one.nodeName || one.runsAlone || one.scratch ? [[one.id, one]] : [])),
+  )
   const withRules = (pod: PodRecord): PodRecord => {
-    const { nodeName, runsAlone } = rules.get(workloadOf(pod) ?? '') ?? {}
-    const alone = runsAlone ? { ...pod, runsAlone } : pod
-    return nodeName === undefined ? alone : boundToNode(alone, nodeName)
+    const own = rules.get(servedWorkload(pod) ?? '')
+    return withRulesOf(own?.nodeName === undefined ? pod : boundToNode(pod, own.nodeName), own)
   }
   return onOwnSystem(rules.size === 0 ? pods : pods.map(withRules), nodes)
+}
+
+/** Adds what the workload of a pod says about its end. */
+export function withRulesOf(pod: PodRecord, workload: Omit<WorkloadRules, 'id'> | null | undefined): PodRecord {
+  const { runsAlone, scratch } = workload ?? {}
+  const folders = [pod.annotations[SCRATCH_MARK] ?? [], scratch].flat().join()
+  const marked = scratch ? { ...pod, annotations: { ...pod.annotations, [SCRATCH_MARK]: folders } } : pod
+  return runsAlone && !isDetached(pod) ? { ...marked, runsAlone } : marked
 }
 
 /** For the pod of a template with `nodeName`. It passes the scheduler by, and so also each cordon. */

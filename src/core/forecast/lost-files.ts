@@ -1,22 +1,18 @@
 import { podVerdict } from '../drain/filters.ts'
-import {
-  givingUp,
-  hostPathsOf,
-  lostData,
-  nameToAccept,
-  type PodData,
-  sayData,
-  unacceptedData,
-} from '../drain/pod-data.ts'
+import { asFolder, givingUp, nameToAccept } from '../drain/loss-names.ts'
+import { filesAmong, namesToAccept, unaccepted } from '../drain/permit.ts'
 import { tiedPods } from '../drain/ties.ts'
+import { dataIn, hostPathsOf, markedFolders, type PodData, sayData, whatEnds } from '../drain/what-ends.ts'
 import type { Effect } from '../findings/effects.ts'
 import { type Finding, refusal, withRemedies } from '../findings/finding.ts'
-import type { Remedy } from '../findings/remedy.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
+import { union } from '../model/change.ts'
 import { groupBy, groupPairs } from '../model/group-by.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
-import { bounded, sayNames } from '../text/lists.ts'
+import { SCRATCH_MARK } from '../model/scratch.ts'
+import { sayNames } from '../text/lists.ts'
 import { belongsToNode } from '../workloads/room.ts'
-import { isFinished, workloadOf } from '../workloads/workload.ts'
+import { isFinished, isOfOperator, partsOf, workloadOf } from '../workloads/workload.ts'
 import { drainedAmong, type ImpactFacts } from './impact-facts.ts'
 
 type DataFacts = Pick<ImpactFacts, 'pods' | 'nodes' | 'drains' | 'policy' | 'daemonSets' | 'silentSeconds'>
@@ -44,7 +40,12 @@ function lossesOf(facts: DataFacts): Loss[] {
     const isEvicted =
       !belongsToNode(pod) && (verdict.kind === 'evict' || (verdict.kind === 'refuse' && verdict.cause === 'data'))
     const fate = { ...facts.drains.get(pod.nodeName ?? ''), isEvicted, moves: isEvicted && !tied.has(pod) }
-    return { pod, isEvicted, lost: lostData(pod, fate), unaccepted: unacceptedData(pod, fate, facts.policy) }
+    return {
+      pod,
+      isEvicted,
+      lost: dataIn(whatEnds(pod, fate)),
+      unaccepted: filesAmong(unaccepted(pod, fate, facts.policy)),
+    }
   })
 }
 
@@ -53,6 +54,11 @@ export function dataAtRisk(facts: DataFacts): Map<string, PodData[]> {
   return groupPairs(
     lossesOf(facts).flatMap(({ pod, unaccepted }) => unaccepted.map((one) => [nameToAccept(pod), one] as const)),
   )
+}
+
+/** Returns the names that give up this data, and nothing else. */
+export function foldersAtRisk(facts: DataFacts): string[] {
+  return union(lossesOf(facts).flatMap(({ pod, unaccepted }) => namesToAccept(pod, unaccepted)))
 }
 
 /** One refusal has all names, so that one step gets past it. */
@@ -65,9 +71,26 @@ export function dataRefusal(facts: DataFacts): Finding[] {
   )
   const remedies: Remedy[] = [
     { kind: 'repair', text: 'move that data to a PersistentVolume' },
-    givingUp(bounded([...atRisk.keys()]), facts.policy, 'that data is lost'),
+    ...markingScratch(lossesOf(facts)),
+    givingUp(foldersAtRisk(facts), facts.policy, 'that data is lost'),
   ]
   return [withRemedies(refusal('dataLost', 'cluster', `a drain would lose the data of ${all}`), remedies)]
+}
+
+/** The annotation is not in the pod template, so it restarts nothing. */
+function markingScratch(losses: readonly Loss[]): Remedy[] {
+  const owned = groupBy(losses, ({ pod, unaccepted }) => (dataIn(unaccepted).length > 0 ? workloadOf(pod) : null))
+  const [command, ...further] = [...owned].slice(0, MOST_WORKLOADS).flatMap(([id, own]) => {
+    const { kind, namespace, name } = partsOf(id)
+    const paths = own.flatMap(({ pod, unaccepted }) => [...markedFolders(pod), ...unaccepted.map(({ path }) => path)])
+    const mark = `${SCRATCH_MARK}=${union(paths.map(asFolder)).join()}`
+    const overwrite = markedFolders(own[0].pod).length > 0 ? ['--overwrite'] : []
+    return isOfOperator(id)
+      ? []
+      : [['kubectl', '-n', namespace, 'annotate', kind.toLowerCase(), name, mark, ...overwrite]]
+  })
+  const text = 'mark each folder that never matters as scratch files'
+  return command ? [risky('relax', { text, command, further, risk: 'each later drain erases it' })] : []
 }
 
 /** Names the accepted losses of a place, with the nodes and paths of each workload. */

@@ -1,4 +1,4 @@
-import { nameToAccept } from '../drain/pod-data.ts'
+import { nameToAccept } from '../drain/loss-names.ts'
 import { union } from '../model/change.ts'
 import type { PlannedMoves } from '../model/node-drain.ts'
 import { type PodRecord, podName } from '../model/pods.ts'

@@ -77,11 +77,15 @@ function withMark(
   mark: Omit<DrainMark, 'priors'>,
   files: readonly string[] = [],
 ): Record<string, string | null> {
-  const { added, values } = additions(node, { labels: {}, annotations: drainMarkOf(node)?.priors ?? {} })
+  const earlier = drainMarkOf(node)
+  const { added, values } = additions(node, { labels: {}, annotations: earlier?.priors ?? {} })
+  // While the node stays cordoned, the pods that own those files are gone.
+  const hadFiles = node.unschedulable && earlier?.hasFiles === true
+  const hasFiles = (!mark.isMove && (files.length > 0 || hadFiles)) || undefined
   return {
     ...values.annotations,
-    ...withFiles(node, files),
-    [DRAIN_MARK]: JSON.stringify({ ...mark, priors: added.annotations }),
+    ...withFiles(node, mark.isMove ? files : []),
+    [DRAIN_MARK]: JSON.stringify({ ...mark, hasFiles, priors: added.annotations }),
   }
 }
 

@@ -145,9 +145,7 @@ export function drainVerdictLines(drain: DrainAccount, { bullet = '- ', allClear
           ]
         : []),
       ...(staying ? [`These pods stay: ${sayNames(staying)}.`] : []),
-      ...(drain.areProtected
-        ? ['A node with a local volume stays protected from scale-down until noderoll release.']
-        : []),
+      ...(drain.areProtected ? ['A node with local data stays protected from scale-down until noderoll release.'] : []),
       ...(waiting.length > 0 ? [`A pod waits for the uncordon: ${sayNames(waiting.map(withoutKind))}.`] : []),
     ]
   const { ignored, unseenJobs, untested = [] } = drain

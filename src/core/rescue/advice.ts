@@ -4,6 +4,7 @@ import { unseal } from '../drain/no-comeback.ts'
 import { toleratesCordon } from '../drain/returning.ts'
 import { mayStopFirst } from '../drain/way-to-move.ts'
 import type { Remedy } from '../findings/remedy.ts'
+import { withRulesOf } from '../forecast/hidden-rules.ts'
 import { type Change, hasWayBack, union } from '../model/change.ts'
 import { awaitsUnseal, type PodRecord, RESTARTED_AT } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
@@ -40,6 +41,7 @@ const WHY_IT_STAYS: Partial<Record<Fate, string>> = {
   noRefuge: 'no unchanged node can take those pods',
   budget: 'a PodDisruptionBudget keeps those pods',
   settings: 'the drain settings of the spec keep those pods',
+  data: 'those pods would lose the data in an emptyDir or a hostPath on another node',
   lastCopies: 'an emptyDir may have the last copy of the data; save it before a disk is erased',
   noComeback: 'the controller would not create those pods again',
   follows: 'noderoll moves no further pod while a moved one does not work',
@@ -128,7 +130,9 @@ function toUnchanged(firsts: readonly PodRecord[], { open, around, fates }: Left
 /** Only a pod on a changed node can show a repair. */
 export function toChanged(judged: readonly Judged[], drain: DrainPolicy, unchanged: readonly string[]): Remedy[] {
   const mayMove = (pod: PodRecord): boolean => isAlive(pod) && mayEvict(pod, drain) && !isPrimary(pod)
-  const pods = judged.flatMap((one) => one.pods.find(mayMove) ?? []).slice(0, MOST_PODS)
+  const pods = judged
+    .flatMap((one) => one.pods.find((pod) => mayMove(withRulesOf(pod, one.workload))) ?? [])
+    .slice(0, MOST_PODS)
   const names = pods.length > 0 ? sayWorkloads(pods) : sayNames(judged.map(({ id }) => withoutKind(id)))
   const text = `fix the cause, then move one pod of ${names} to a changed node`
   if (pods.length === 0) return [{ kind: 'repair', text: `${text}, in the way that its own manual describes` }]
@@ -136,11 +140,11 @@ export function toChanged(judged: readonly Judged[], drain: DrainPolicy, unchang
 }
 
 /** An image can have left its registry. */
-function toItsImage({ id, pods, ready }: Judged, { changes, open, drain }: LeftBroken): Remedy[] {
+function toItsImage({ id, pods, ready, workload }: Judged, { changes, open, drain }: LeftBroken): Remedy[] {
   const { node = '', template } = changes.flatMap(({ workloads }) => workloads).find((one) => one.id === id) ?? {}
   const lacksOldImage = (pod: PodRecord): boolean =>
     FAILED_PULL.test(pod.whyNotReady ?? '') && templateOf(pod) === template && pod.nodeName !== node
-  const pod = pods.find((one) => isAlive(one) && lacksOldImage(one) && mayEvict(one, drain))
+  const pod = pods.find((one) => isAlive(one) && lacksOldImage(one) && mayEvict(withRulesOf(one, workload), drain))
   if (pod === undefined || ready > 0 || !open.includes(node)) return []
   const text = `bring ${withoutKind(id)} back on ${node}, which may still have its image`
   const others = open.filter((name) => name !== node)

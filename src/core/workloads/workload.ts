@@ -9,6 +9,8 @@ export interface Workload extends Replicas, Pick<PodRecord, 'runsAlone'> {
   /** By the worker's clock. Missing for the workload of an operator. */
   readonly createdAtMs?: number
   readonly minReadySeconds: number
+  /** Its annotation `SCRATCH_MARK`. */
+  readonly scratch?: string
   /** Changes with the pod template. Empty if noderoll cannot read the template. */
   readonly revision: string
   readonly selector: LabelSelector

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { keyOf } from '../../core/model/machine-key.ts'
 import { podName } from '../../core/model/pods.ts'
+import { SCRATCH_MARK } from '../../core/model/scratch.ts'
 import type { Replicas } from '../../core/model/workload-state.ts'
 import { partsOf, type Workload } from '../../core/workloads/workload.ts'
 import { isForbidden } from '../../ports/errors.ts'
@@ -67,7 +68,7 @@ export function kubernetesWorkloads(api: KubernetesApi, pods: PodCache): Workloa
       const template = TEMPLATE.safeParse(spec.template).data
       const ageMs = (answer.dateMs ?? Date.now()) - Date.parse(metadata.creationTimestamp ?? '')
       return {
-        ...replicasOf({ spec, status }),
+        ...replicasOf({ metadata, spec, status }),
         // Both times have whole seconds. In doubt, the workload is the older one.
         createdAtMs: Date.now() - ageMs - 1000 || 0,
         minReadySeconds: spec.minReadySeconds ?? 0,
@@ -128,10 +129,13 @@ function refusalOf({ status }: Pick<z.infer<typeof WORKLOAD>, 'status'>): Pick<W
 }
 
 function replicasOf({
+  metadata,
   spec,
   status,
-}: Omit<z.infer<typeof WORKLOAD>, 'metadata'>): Replicas & Pick<Workload, 'runsAlone'> {
+}: z.infer<typeof WORKLOAD>): Replicas & Pick<Workload, 'runsAlone' | 'scratch'> {
+  const scratch = metadata.annotations?.[SCRATCH_MARK]
   return {
+    ...(scratch && { scratch }),
     ...(spec.strategy?.type === 'Recreate' && spec.replicas === 1 && { runsAlone: true }),
     ready: status?.readyReplicas ?? status?.numberReady ?? 0,
     wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
@@ -146,7 +150,7 @@ async function listKind(api: KubernetesApi, kind: string, signal: AbortSignal): 
     const nodeName = kind !== 'DaemonSet' && BINDING.safeParse(template).data?.spec.nodeName
     return {
       id: `${kind} ${metadata.namespace}/${metadata.name}`,
-      ...replicasOf(counts),
+      ...replicasOf({ metadata, ...counts }),
       ...refusalOf(counts),
       ...(nodeName ? { nodeName } : {}),
       ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),

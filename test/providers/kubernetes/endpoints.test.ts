@@ -7,6 +7,7 @@ import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.ts'
 import { deadline } from '../../support/deadline.ts'
 import { addNode, addPod, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.ts'
 import { json, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.ts'
+import { permitted } from '../../support/permitted.ts'
 import { answer, blackHole, FaultProxy, refuse, type Verdict } from '../../support/proxy.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -155,7 +156,7 @@ describe('B35 several API servers', () => {
     bed.proxy.on({ path: /eviction$/ }, verdict)
     const start = await bed.controlPlane.audit.mark()
 
-    await expect(cluster.evict(pod, null, patient())).rejects.toEqual(portError('unreachable'))
+    await expect(cluster.evict(permitted(pod), null, patient())).rejects.toEqual(portError('unreachable'))
 
     await bed.controlPlane.audit.settled()
     expect(await bed.controlPlane.audit.writes(start, 'noderoll')).toEqual([])

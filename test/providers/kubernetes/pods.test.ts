@@ -5,6 +5,7 @@ import type { KubeObject } from '../../../simulation/kube-api.ts'
 import type { PodRecord } from '../../../src/core/model/pods.ts'
 import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.ts'
 import { addBudget, addNode, addPod, Bed, BUDGETS, PODS, patient, portError } from '../../support/kubernetes/bed.ts'
+import { permitted } from '../../support/permitted.ts'
 import { answer, loseAnswer, type Verdict } from '../../support/proxy.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -152,7 +153,7 @@ describe('evicting a pod', () => {
   it('deletes the pod with the requested grace period', async () => {
     await addPod(bed.admin, 'web', 'w-1')
 
-    expect(await cluster.evict(await thePod('web'), 7, patient())).toEqual({ kind: 'accepted' })
+    expect(await cluster.evict(permitted(await thePod('web')), 7, patient())).toEqual({ kind: 'accepted' })
 
     expect((await stored('web')).metadata).toMatchObject({ deletionGracePeriodSeconds: 7 })
   })
@@ -161,8 +162,8 @@ describe('evicting a pod', () => {
     await addPod(bed.admin, 'web', 'w-1', { finalizers: ['example.org/held'] })
     const pod = await thePod('web')
 
-    expect(await cluster.evict(pod, null, patient())).toEqual({ kind: 'accepted' })
-    expect(await cluster.evict(pod, null, patient())).toEqual({ kind: 'accepted' })
+    expect(await cluster.evict(permitted(pod), null, patient())).toEqual({ kind: 'accepted' })
+    expect(await cluster.evict(permitted(pod), null, patient())).toEqual({ kind: 'accepted' })
   })
 
   it('reports the pod as gone if it was deleted', async () => {
@@ -170,7 +171,7 @@ describe('evicting a pod', () => {
     const pod = await thePod('web')
     await bed.admin.ok('DELETE', `${PODS}/web?gracePeriodSeconds=0`)
 
-    expect(await cluster.evict(pod, null, patient())).toEqual({ kind: 'gone' })
+    expect(await cluster.evict(permitted(pod), null, patient())).toEqual({ kind: 'gone' })
   })
 
   it('B01 reports the pod as gone, and does not evict a new pod with the same name', async () => {
@@ -179,14 +180,14 @@ describe('evicting a pod', () => {
     await bed.admin.ok('DELETE', `${PODS}/web?gracePeriodSeconds=0`)
     await addPod(bed.admin, 'web', 'w-1')
 
-    expect(await cluster.evict(pod, null, patient())).toEqual({ kind: 'gone' })
+    expect(await cluster.evict(permitted(pod), null, patient())).toEqual({ kind: 'gone' })
     expect((await stored('web')).metadata).not.toHaveProperty('deletionTimestamp')
   })
 
   it('B01 reports the pod as gone if the pod with its name has another UID', async () => {
     await addPod(bed.admin, 'web', 'w-1')
 
-    const answered = cluster.evict({ ...(await thePod('web')), uid: randomUUID() }, null, patient())
+    const answered = cluster.evict(permitted({ ...(await thePod('web')), uid: randomUUID() }), null, patient())
 
     expect(await answered).toEqual({ kind: 'gone' })
   })
@@ -195,7 +196,7 @@ describe('evicting a pod', () => {
     await addPod(bed.admin, 'web', 'w-1')
     await addBudget(bed.admin, 'guard', 'web', 1)
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toEqual({
       kind: 'blocked',
       budget: 'default/guard',
       why: 'budget default/guard (needs 1 healthy, has 1)',
@@ -208,9 +209,9 @@ describe('evicting a pod', () => {
     await addPod(bed.admin, 'web-2', 'w-1', { app: 'web' })
     await addBudget(bed.admin, 'guard', 'web', 1)
     bed.controlPlane.controllerManager.pause()
-    await cluster.evict(await thePod('web-2'), null, patient())
+    await cluster.evict(permitted(await thePod('web-2')), null, patient())
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toEqual({
       kind: 'blocked',
       budget: 'default/guard',
       why: 'budget default/guard (allows no eviction now)',
@@ -223,7 +224,7 @@ describe('evicting a pod', () => {
     bed.controlPlane.controllerManager.pause()
     await bed.admin.ok('PATCH', `${BUDGETS}/guard`, { spec: { minAvailable: 1 } })
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toEqual({
       kind: 'later',
       afterSeconds: 10,
       why: 'The disruption budget guard is still being processed by the server',
@@ -236,7 +237,7 @@ describe('evicting a pod', () => {
     await addBudget(bed.admin, 'guard', 'web', 0)
     await addBudget(bed.admin, 'second', 'web', 0)
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toEqual({
       kind: 'manyBudgets',
       why: expect.stringMatching(/^This pod has more than one PodDisruptionBudget/),
     })
@@ -247,7 +248,7 @@ describe('evicting a pod', () => {
     await addBudget(bed.admin, 'guard', 'web', 1)
     await addBudget(bed.admin, 'second', 'web', 1)
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({ kind: 'accepted' })
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toEqual({ kind: 'accepted' })
   })
 
   it('must be retried later while the namespace terminates', async () => {
@@ -264,7 +265,7 @@ describe('evicting a pod', () => {
     // Repeat the eviction, because the API server notices the deletion of the namespace with a delay.
     const answered = await waitUntil(
       async () => {
-        const one = await cluster.evict(await thePod('web'), null, patient())
+        const one = await cluster.evict(permitted(await thePod('web')), null, patient())
         return one.kind !== 'accepted' && one
       },
       { for: 'the API server to notice the deletion' },
@@ -304,7 +305,7 @@ describe('evicting a pod', () => {
     await addPod(bed.admin, 'web', 'w-1')
     bed.proxy.on({ path: /eviction$/ }, verdict)
 
-    expect(await cluster.evict(await thePod('web'), null, patient())).toMatchObject(expected)
+    expect(await cluster.evict(permitted(await thePod('web')), null, patient())).toMatchObject(expected)
   })
 
   it.each<[string, Verdict, object]>([
@@ -317,6 +318,6 @@ describe('evicting a pod', () => {
     const pod = await thePod('web')
     bed.proxy.on({ path: /eviction$/ }, verdict)
 
-    await expect(cluster.evict(pod, null, patient())).rejects.toEqual(expected)
+    await expect(cluster.evict(permitted(pod), null, patient())).rejects.toEqual(expected)
   })
 })

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { EMPTY_RECORD } from '../../../src/core/model/record.ts'
 import type { AuditRecord } from '../../support/kubernetes/audit.ts'
 import { addNode, addPod, Bed, patchNow, patient, portError, rbacDocuments } from '../../support/kubernetes/bed.ts'
+import { permitted } from '../../support/permitted.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 let bed: Bed
@@ -69,7 +70,7 @@ it('deploy/rbac.yaml grants exactly the permissions that noderoll uses', async (
   await cluster.volumeOfClaim('default', 'data', patient())
   await cluster.etcdReady(patient())
   await patchNow(cluster, 'w-1', { unschedulable: true })
-  await cluster.evict(pod, 0, patient())
+  await cluster.evict(permitted(pod), 0, patient())
   const record = await records.read(patient())
   await records.write({ ...EMPTY_RECORD, state: 'Running' }, record.version, patient())
   await bed.admin.ok('DELETE', '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll')
@@ -106,7 +107,7 @@ it('deploy/rbac.yaml does not allow noderoll to delete pods without an additiona
   if (pod === undefined) throw new Error('no pod kept')
 
   for (const tryOnly of [true, false]) {
-    await expect(cluster.deletePod(pod, tryOnly, patient())).rejects.toEqual(
+    await expect(cluster.deletePod(permitted(pod), tryOnly, patient())).rejects.toEqual(
       portError('refused', /cannot delete resource "pods"/),
     )
   }

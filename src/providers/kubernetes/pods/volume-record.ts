@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { type AttachmentRecord, servesManyNodes, type VolumeRecord } from '../../../core/drain/volumes.ts'
 import { EXPRESSIONS, labelSelector } from '../client/label-selector.ts'
 import { METADATA, understood } from '../client/objects.ts'
+import { asPath } from './written-volume.ts'
 
 const ATTACHMENT = z.object({
   metadata: METADATA,
@@ -55,7 +56,7 @@ export function readVolume(item: unknown): VolumeRecord {
     ...(servesManyNodes(spec.accessModes ?? []) && { servesManyNodes: true }),
     ...(spec.csi && { driver: spec.csi.driver }),
     isNodePath: Boolean(spec.local ?? spec.hostPath),
-    path: (spec.local ?? spec.hostPath)?.path ?? undefined,
+    path: asPath((spec.local ?? spec.hostPath)?.path ?? '') || undefined,
     nodeTerms: terms.map(({ matchExpressions, matchFields }) =>
       labelSelector({ matchExpressions: [...(matchExpressions ?? []), ...(matchFields ?? [])] }),
     ),

@@ -273,6 +273,6 @@ describe('the impact of a plan', () => {
     ]
     const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}`, readOnly: name === 'config' }))
 
-    expect(dataPlacesOf({ volumes, containers: [{ volumeMounts }] }).emptyDirPaths).toEqual(['/data'])
+    expect(dataPlacesOf({ volumes, containers: [{ volumeMounts }] }, '', false).emptyDirPaths).toEqual(['/data'])
   })
 })

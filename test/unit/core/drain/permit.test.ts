@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { type PodFate, unacceptedData } from '../../../../src/core/drain/pod-data.ts'
+import { filesAmong, NO_LOSS, unaccepted } from '../../../../src/core/drain/permit.ts'
+import type { Ending } from '../../../../src/core/drain/what-ends.ts'
 import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
 
-const MOVES: PodFate = { isEvicted: true, moves: true }
-const STAYS: PodFate = { isEvicted: true, moves: false }
+const MOVES: Ending = { isEvicted: true, moves: true }
+const STAYS: Ending = { isEvicted: true, moves: false }
 const EMPTY_DIR = { emptyDir: {} }
 const IN_MEMORY = { emptyDir: { medium: 'Memory' } }
 const EPHEMERAL = { ephemeral: { volumeClaimTemplate: { spec: {} } } }
@@ -31,7 +32,7 @@ function podWith(volume: object, mountPath: string, options: Record<string, unkn
 }
 
 const atRisk = (pod: ReturnType<typeof podWith>, fate = MOVES, policy = {}) =>
-  unacceptedData(pod, fate, { emptyDir: 'deleteScratch', ...policy }).map(({ path }) => path)
+  filesAmong(unaccepted(pod, fate, { ...NO_LOSS, ...policy })).map(({ path }) => path)
 
 describe('a volume that ends with its pod', () => {
   it.each([
