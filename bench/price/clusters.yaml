@@ -915,6 +915,361 @@
         plugins: { is: emptyDir, main: [/plugins], init: [/target] }
         scratch: { is: emptyDir, main: [/scratch] }
 
+- name: Talos with Flux
+  sources:
+    - sojay/homekube at 04c8d7e (MIT)
+  omitted: 20
+  workloads:
+    flux-system/helm-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        temp: { is: emptyDir, main: [/tmp] }
+    flux-system/image-automation-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        temp: { is: emptyDir, main: [/tmp] }
+    flux-system/image-reflector-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        temp: { is: emptyDir, main: [/tmp] }
+        data: { is: emptyDir, main: [/data] }
+    flux-system/kustomize-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        temp: { is: emptyDir, main: [/tmp] }
+    flux-system/notification-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        temp: { is: emptyDir, main: [/tmp] }
+    flux-system/source-controller:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        data: { is: emptyDir, main: [/data] }
+        tmp: { is: emptyDir, main: [/tmp] }
+    kube-system/cilium:
+      owner: DaemonSet
+      probes: [readiness, liveness, startup]
+      volumes:
+        host-proc-sys-net: { is: /proc/sys/net, main: [/host/proc/sys/net] }
+        host-proc-sys-kernel: { is: /proc/sys/kernel, main: [/host/proc/sys/kernel] }
+        bpf-maps: { is: /sys/fs/bpf, main: [/sys/fs/bpf], init: [/sys/fs/bpf] }
+        cilium-cgroup: { is: /sys/fs/cgroup, main: [/sys/fs/cgroup], init: [/sys/fs/cgroup] }
+        cilium-run: { is: /var/run/cilium, main: [/var/run/cilium], init: [/var/run/cilium] }
+        cilium-netns: { is: /var/run/netns, main: [/var/run/cilium/netns] }
+        etc-cni-netd: { is: /etc/cni/net.d, main: [/host/etc/cni/net.d] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        tmp: { is: emptyDir, main: [/tmp], init: [/tmp] }
+        hostproc: { is: /proc, init: [/hostproc] }
+        cni-path: { is: /opt/cni/bin, init: [/hostbin, /host/opt/cni/bin] }
+    kube-system/csi-nfs-controller:
+      owner: Deployment
+      probes: [liveness]
+      volumes:
+        pods-mount-dir: { is: /var/lib/kubelet/pods, main: [/var/lib/kubelet/pods] }
+        socket-dir: { is: emptyDir, main: [/csi], other: [/csi] }
+    kube-system/csi-nfs-node:
+      owner: DaemonSet
+      probes: [liveness]
+      volumes:
+        socket-dir: { is: /var/lib/kubelet/plugins/csi-nfsplugin, main: [/csi], other: [/csi] }
+        pods-mount-dir: { is: /var/lib/kubelet/pods, main: [/var/lib/kubelet/pods] }
+        registration-dir: { is: /var/lib/kubelet/plugins_registry, other: [/registration] }
+    kube-system/csi-nfs2-controller:
+      owner: Deployment
+      probes: [liveness]
+      volumes:
+        pods-mount-dir: { is: /var/lib/kubelet/pods, main: [/var/lib/kubelet/pods] }
+        socket-dir: { is: emptyDir, main: [/csi], other: [/csi] }
+    kube-system/csi-nfs2-node:
+      owner: DaemonSet
+      probes: [liveness]
+      volumes:
+        socket-dir: { is: /var/lib/kubelet/plugins/csi-nfsplugin, main: [/csi], other: [/csi] }
+        pods-mount-dir: { is: /var/lib/kubelet/pods, main: [/var/lib/kubelet/pods] }
+        registration-dir: { is: /var/lib/kubelet/plugins_registry, other: [/registration] }
+    kube-system/hubble-ui:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp-dir: { is: emptyDir, main: [/tmp] }
+    kube-system/metrics-server:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp: { is: emptyDir, main: [/tmp] }
+    kube-system/reloader:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp-volume: { is: emptyDir, main: [/tmp/] }
+    kube-system/spegel:
+      owner: DaemonSet
+      probes: [readiness, startup]
+      volumes:
+        containerd-sock: { is: /run/containerd/containerd.sock, type: Socket, main: [/run/containerd/containerd.sock] }
+        containerd-content:
+          {
+            is: /var/lib/containerd/io.containerd.content.v1.content,
+            main: [/var/lib/containerd/io.containerd.content.v1.content ro],
+          }
+        containerd-config: { is: /etc/cri/conf.d/hosts, init: [/etc/cri/conf.d/hosts] }
+    myapps/homepage:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        logs: { is: emptyDir, main: [/app/config/logs] }
+    volsync-system/volsync:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tempdir: { is: memory, main: [/tmp] }
+
+- name: kind with kube-prometheus-stack
+  sources:
+    - Agamtyagi13/Automated-DevOps-Infrastructure at df7587b (no licence stated)
+  omitted: 13
+  workloads:
+    kube-system/kindnet:
+      owner: DaemonSet
+      volumes:
+        cni-cfg: { is: /etc/cni/net.d, main: [/etc/cni/net.d] }
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+        nri-plugin: { is: /var/run/nri, main: [/var/run/nri] }
+    kube-system/kube-proxy:
+      owner: DaemonSet
+      volumes:
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+    logging/filebeat-filebeat:
+      owner: DaemonSet
+      probes: [readiness, liveness]
+      volumes:
+        data: { is: /var/lib/filebeat-filebeat-logging-data, main: [/usr/share/filebeat/data] }
+        varlibdockercontainers: { is: /var/lib/docker/containers, main: [/var/lib/docker/containers ro] }
+        varlog: { is: /var/log, main: [/var/log ro] }
+        varrundockersock: { is: /var/run/docker.sock, main: [/var/run/docker.sock ro] }
+    monitoring/alertmanager-monitoring-kube-prometheus-alertmanager:
+      owner: StatefulSet
+      data: [/alertmanager]
+      probes: [readiness, liveness]
+      volumes:
+        config-out:
+          {
+            is: memory,
+            main: [/etc/alertmanager/config_out ro],
+            other: [/etc/alertmanager/config_out],
+            init: [/etc/alertmanager/config_out],
+          }
+        alertmanager-monitoring-kube-prometheus-alertmanager-db: { is: emptyDir, main: [/alertmanager] }
+    monitoring/monitoring-grafana:
+      owner: Deployment
+      data: [/var/lib/grafana]
+      probes: [readiness, liveness]
+      volumes:
+        storage: { is: emptyDir, main: [/var/lib/grafana] }
+        search: { is: emptyDir, main: [/var/lib/grafana-search] }
+        sc-dashboard-volume: { is: emptyDir, main: [/tmp/dashboards], other: [/tmp/dashboards] }
+        sc-datasources-volume:
+          {
+            is: emptyDir,
+            main: [/etc/grafana/provisioning/datasources],
+            other: [/etc/grafana/provisioning/datasources],
+          }
+    monitoring/prometheus-monitoring-kube-prometheus-prometheus:
+      owner: StatefulSet
+      data: [/prometheus]
+      probes: [readiness, liveness, startup]
+      volumes:
+        config-out:
+          {
+            is: memory,
+            main: [/etc/prometheus/config_out ro],
+            other: [/etc/prometheus/config_out],
+            init: [/etc/prometheus/config_out],
+          }
+        prometheus-monitoring-kube-prometheus-prometheus-db: { is: emptyDir, main: [/prometheus] }
+
+- name: minikube with Argo CD and Loki
+  sources:
+    - Zicdding/zicdding-class at fae0ae1 (no licence stated)
+  note: minikube's provisioner keeps the claims' folders in /tmp. They count as the data of those claims. The Pushgateway has no persistence file.
+  omitted: 17
+  workloads:
+    argocd/argocd-application-controller:
+      owner: StatefulSet
+      probes: [readiness]
+      volumes:
+        argocd-home: { is: emptyDir, main: [/home/argocd] }
+    argocd/argocd-applicationset-controller:
+      owner: Deployment
+      volumes:
+        gpg-keyring: { is: emptyDir, main: [/app/config/gpg/keys] }
+        tmp: { is: emptyDir, main: [/tmp] }
+    argocd/argocd-dex-server:
+      owner: Deployment
+      volumes:
+        static-files: { is: emptyDir, main: [/shared], init: [/shared] }
+        dexconfig: { is: emptyDir, main: [/tmp], init: [/tmp] }
+    argocd/argocd-repo-server:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        gpg-keyring: { is: emptyDir, main: [/app/config/gpg/keys] }
+        helm-working-dir: { is: emptyDir, main: [/helm-working-dir] }
+        plugins: { is: emptyDir, main: [/home/argocd/cmp-server/plugins] }
+        tmp: { is: emptyDir, main: [/tmp] }
+        var-files: { is: emptyDir, init: [/var/run/argocd] }
+    argocd/argocd-server:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        plugins-home: { is: emptyDir, main: [/home/argocd] }
+        tmp: { is: emptyDir, main: [/tmp] }
+    kube-system/kube-proxy:
+      owner: DaemonSet
+      volumes:
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+    kube-system/metrics-server:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp-dir: { is: emptyDir, main: [/tmp] }
+    kube-system/storage-provisioner:
+      owner: none
+      volumes:
+        tmp: { is: /tmp, main: [/tmp] }
+    kubernetes-dashboard/dashboard-metrics-scraper:
+      owner: Deployment
+      probes: [liveness]
+      volumes:
+        tmp-volume: { is: emptyDir, main: [/tmp] }
+    kubernetes-dashboard/kubernetes-dashboard:
+      owner: Deployment
+      probes: [liveness]
+      volumes:
+        tmp-volume: { is: emptyDir, main: [/tmp] }
+    monitoring/loki:
+      owner: StatefulSet
+      data: [/data]
+      probes: [readiness, liveness]
+      volumes:
+        tmp: { is: emptyDir, main: [/tmp] }
+        storage: { is: emptyDir, main: [/data] }
+    monitoring/loki-promtail:
+      owner: DaemonSet
+      probes: [readiness]
+      volumes:
+        run: { is: /run/promtail, main: [/run/promtail] }
+        containers: { is: /var/lib/docker/containers, main: [/var/lib/docker/containers ro] }
+        pods: { is: /var/log/pods, main: [/var/log/pods ro] }
+    monitoring/monitoring-grafana:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        storage: { is: claim, main: [/var/lib/grafana], init: [/var/lib/grafana] }
+        sc-dashboard-volume: { is: emptyDir, main: [/tmp/dashboards], other: [/tmp/dashboards] }
+        sc-datasources-volume:
+          {
+            is: emptyDir,
+            main: [/etc/grafana/provisioning/datasources],
+            other: [/etc/grafana/provisioning/datasources],
+          }
+    monitoring/prometheus-prometheus-pushgateway:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        storage-volume: { is: emptyDir, main: [/data] }
+
+- name: minikube with a shop
+  sources:
+    - linuxpython087/distributed-system-microservice-based at d1bf843 (no licence stated)
+  note: minikube's provisioner keeps the claims' folders in /tmp. They count as the data of those claims.
+  omitted: 11
+  workloads:
+    kube-system/kindnet:
+      owner: DaemonSet
+      volumes:
+        cni-cfg: { is: /etc/cni/net.d, main: [/etc/cni/net.d] }
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+    kube-system/kube-proxy:
+      owner: DaemonSet
+      volumes:
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+    kube-system/storage-provisioner:
+      owner: none
+      volumes:
+        tmp: { is: /tmp, main: [/tmp] }
+    order-service/backup-inspector:
+      owner: none
+      volumes:
+        backup-storage: { is: claim, main: [/backup] }
+
+- name: OKE
+  sources:
+    - eugsim1/wls-oke-amsterdam20v at f1fd7f0 (no licence stated)
+  omitted: 8
+  workloads:
+    kube-system/csi-oci-node:
+      owner: DaemonSet
+      volumes:
+        plugin-dir: { is: /var/lib/kubelet/plugins/blockvolume.csi.oraclecloud.com, main: [/csi] }
+        pods-mount-dir: { is: /var/lib/kubelet, main: [/var/lib/kubelet] }
+        device-dir: { is: /dev, main: [/dev] }
+        registration-dir: { is: /var/lib/kubelet/plugins_registry/, main: [/registration] }
+    kube-system/kube-flannel-ds:
+      owner: DaemonSet
+      volumes:
+        run: { is: /run, main: [/run] }
+        cni: { is: /etc/cni/net.d, init: [/etc/cni/net.d] }
+    kube-system/kube-proxy:
+      owner: DaemonSet
+      volumes:
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+
+- name: RKE2
+  sources:
+    - global-cloudwork/kubernetes at 07859fb (no licence stated)
+  omitted: 12
+  workloads:
+    kube-system/cilium:
+      owner: DaemonSet
+      probes: [readiness, liveness, startup]
+      volumes:
+        host-proc-sys-net: { is: /proc/sys/net, main: [/host/proc/sys/net] }
+        host-proc-sys-kernel: { is: /proc/sys/kernel, main: [/host/proc/sys/kernel] }
+        bpf-maps: { is: /sys/fs/bpf, main: [/sys/fs/bpf], init: [/sys/fs/bpf] }
+        cilium-run: { is: /var/run/cilium, main: [/var/run/cilium], init: [/var/run/cilium] }
+        cilium-netns: { is: /var/run/netns, main: [/var/run/cilium/netns] }
+        etc-cni-netd: { is: /etc/cni/net.d, main: [/host/etc/cni/net.d] }
+        lib-modules: { is: /lib/modules, main: [/lib/modules ro] }
+        xtables-lock: { is: /run/xtables.lock, type: FileOrCreate, main: [/run/xtables.lock] }
+        tmp: { is: emptyDir, main: [/tmp], init: [/tmp] }
+        cni-path: { is: /opt/cni/bin, init: [/host/opt/cni/bin, /hostbin] }
+        hostproc: { is: /proc, init: [/hostproc] }
+        cilium-cgroup: { is: /run/cilium/cgroupv2, init: [/run/cilium/cgroupv2] }
+    kube-system/hubble-ui:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp-dir: { is: emptyDir, main: [/tmp] }
+    kube-system/rke2-metrics-server:
+      owner: Deployment
+      probes: [readiness, liveness]
+      volumes:
+        tmp: { is: emptyDir, main: [/tmp] }
+
 - name: kube-prometheus-stack
   sources:
     - prometheus-community/helm-charts at 5acbf1d (Apache-2.0)
