@@ -52,7 +52,9 @@ export function priceOf({ workloads }: Installation, rules: Rules = today): Pric
     unprotected: withFolders(({ named, lost }) => without(lost, named)),
     doubtedWithoutData: ids(({ isDoubted, hasDataOnNode }) => isDoubted && !hasDataOnNode),
     isWronglyCleared: all.some((one) => one.hasDataOnNode) && !all.some((one) => one.hasDataOnNode && one.isDoubted),
-    mistakenKinds: ids(({ pod, workload }) => (pod.runsToEnd === true) !== (workload.withoutRestarts === 'run')),
+    mistakenKinds: ids(
+      ({ pod, workload }) => (pod.runsToEnd === true && !pod.isServer) !== (workload.withoutRestarts === 'run'),
+    ),
     barePods: ids(({ workload }) => workload.owner === 'none' && !workload.withoutRestarts),
   }
 }

@@ -2,6 +2,7 @@
 
 import type { PodRecord } from '../model/pods.ts'
 import {
+  isOfPlatform,
   isOnTempDisk,
   KNOWN_SCRATCH,
   mayHoldDataOfPod,
@@ -60,14 +61,14 @@ export function dataIn(harms: readonly PodHarm[]): PodData[] {
 }
 
 function filesOf(pod: PodRecord, { isEvicted, moves, erasesDisk, erasesTempDisk }: Ending): PodData[] {
-  const hostPaths = hostPathsOf(pod)
+  const hostPaths = hostPathsOf(pod).filter((path) => !(belongsToNode(pod) && isOfPlatform(pod.namespace, path)))
   if (!(pod.emptyDir || pod.ephemeralPaths || hostPaths.length > 0)) return []
   const { emptyDirPaths = [], memoryPaths = [], ephemeralPaths = [] } = pod
   const ends = !belongsToNode(pod) && pod.hasStarted && (isEvicted || erasesDisk)
   const isGone = (path: string): boolean => Boolean(moves || erasesDisk || (erasesTempDisk && isOnTempDisk(path)))
   // A job begins again, so its files are only a place to work.
   const at = (place: PodData['place'], paths: readonly string[]): PodData[] =>
-    paths.flatMap((path) => (pod.runsToEnd || isScratch(pod, path) ? [] : { kind: 'data', place, path }))
+    paths.flatMap((path) => (pod.runsToEnd || isScratch(pod, place, path) ? [] : { kind: 'data', place, path }))
   const data = [
     ...at('emptyDir', ends ? [...emptyDirPaths, ...memoryPaths.filter(namesData)].filter(mayHoldDataOfPod) : []),
     ...at('ephemeral volume', ends && isEvicted ? ephemeralPaths.filter(mayHoldDataOfPod) : []),
@@ -78,13 +79,10 @@ function filesOf(pod: PodRecord, { isEvicted, moves, erasesDisk, erasesTempDisk 
   return [...data, ...others.map((path): PodData => ({ kind: 'scratch', place: 'emptyDir', path }))]
 }
 
-function isScratch(pod: PodRecord, path: string): boolean {
-  const named = `${nameToAccept(pod)}:${path}`
-  return (
-    pod.scratchPaths?.includes(path) === true ||
-    markedFolders(pod).some((folder) => isFolder(folder, path)) ||
-    KNOWN_SCRATCH.some((pattern) => matchesPattern(pattern, named))
-  )
+function isScratch(pod: PodRecord, place: PodData['place'], path: string): boolean {
+  const isKnown = (pattern: string): boolean => matchesPattern(pattern, `${nameToAccept(pod)}:${path}`)
+  if (markedFolders(pod).some((folder) => isFolder(folder, path))) return true
+  return place !== 'hostPath' && (pod.scratchPaths?.includes(path) === true || KNOWN_SCRATCH.some(isKnown))
 }
 
 export function markedFolders({ annotations }: PodRecord): string[] {
