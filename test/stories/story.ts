@@ -33,11 +33,15 @@ export interface Story {
   /** The clock of each changed node is so far ahead. Negative if it is behind. */
   readonly clock?: number
   readonly apps: readonly App[]
+  /** Only in a story of drains. They begin two minutes before its first step. */
+  readonly lonePods?: readonly LonePod[] | undefined
   readonly hasLonghorn?: true | undefined
   /** Each of noderoll's requests to the API server takes so long. Its watches stay fresh. */
   readonly apiSeconds?: number
   /** As with the role of version 0.10.0. */
   readonly mayNotListEvents?: true
+  /** noderoll can then neither detach a pod, nor stop it before its eviction. */
+  readonly mayNotPatchPods?: true | undefined
   /** noderoll has no right for these resources, such as `cronjobs`. */
   readonly forbidden?: readonly string[] | undefined
   /** Only for stories with `verify.testPod`. Their app `dns` is the DNS of the cluster. */
@@ -119,6 +123,12 @@ export interface App {
   readonly copies?: true | undefined
   /** It writes to this folder of its node. */
   readonly hostPath?: string
+  /** Its emptyDirs and hostPaths, instead of `copies` and `hostPath`. The user gives up none of them by default. */
+  readonly folders?: readonly Folder[]
+  /** The annotations of the workload itself. Its pods do not have them. */
+  readonly annotations?: Readonly<Record<string, string>>
+  /** A Deployment with the strategy `Recreate`. */
+  readonly isRecreated?: true
   /** A pod is Ready only while most of its pods run. */
   readonly quorum?: true | undefined
   /** A pod that starts during a rollout is not Ready until a person has come, a minute after its end. */
@@ -143,6 +153,10 @@ export interface App {
   readonly stop?: number
   /** A PDB with `maxUnavailable: 1`. */
   readonly budget?: true | undefined
+  /** A PDB with this `minAvailable`. */
+  readonly minAvailable?: number
+  /** From the first job on, a webhook denies its new pods. In a dry run, the pod comes from noderoll's login. */
+  readonly denied?: 'always' | 'in a dry run'
   /** It fails while it cannot reach a Ready pod of this app, because that pod's node is cut off. */
   readonly needs?: string | undefined
   /** What its pods do while that app has no Ready pod. */
@@ -162,6 +176,42 @@ export interface App {
   /** For CloudNativePG: the number of the first primary, and another label than the real one for it. */
   readonly primary?: number
   readonly roleLabel?: string | undefined
+}
+
+export interface Folder {
+  /** Its path in the container. */
+  readonly at: string
+  /** The path of a hostPath. Default: it is an emptyDir. */
+  readonly onNode?: string
+  readonly isReadOnly?: true
+  /** An init container mounts it, too. */
+  readonly isPrepared?: true
+  /** Only a native sidecar mounts it. */
+  readonly ofSidecar?: true
+}
+
+/** One pod that belongs to no Deployment, StatefulSet or DaemonSet. Only one without `owner` and `lasts` has restarts. */
+export interface LonePod {
+  readonly name: string
+  /**
+   * Default: it has no controller.
+   * - `Workflow`: a step of Argo Workflows, which gets no second try.
+   * - `EphemeralRunner`: a runner of GitHub Actions. Each has a resource with the name of its pod, and a lost one is replaced.
+   * - `VirtualMachineInstance`: a server, which its operator starts again.
+   */
+  readonly owner?: 'Job' | 'Workflow' | 'EphemeralRunner' | 'VirtualMachineInstance'
+  /** The nodes that its first pod and the next ones prefer. */
+  readonly on: readonly string[]
+  /** The `backoffLimit` of a Job. Default: 0. */
+  readonly retries?: number
+  /** For so long, it pulls its image. */
+  readonly pull?: number
+  /** It then succeeds after this time. Default: it never ends. */
+  readonly lasts?: number
+  readonly has?: 'a liveness probe' | 'a readiness gate'
+  /** A PDB with `minAvailable: 1`. */
+  readonly budget?: true
+  readonly crashesAfter?: Moment
 }
 
 /** `stuck`: its container never starts. A number: it is Ready for so long, and then crashes. */

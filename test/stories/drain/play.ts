@@ -2,19 +2,24 @@
 
 import { ApplicationFailure } from '@temporalio/common'
 import { isTestPod } from '../../../simulation/kubelets/test-pod.ts'
+import { NODES } from '../../../simulation/kubernetes/kinds/node.ts'
 import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
 import { failedOf } from '../../../src/api/failures.ts'
+import type { NoticeJob } from '../../../src/api/notices.ts'
 import type { RolloutResult } from '../../../src/api/results.ts'
+import { readNoticeSettings } from '../../../src/worker/notice-settings.ts'
 import { currentRollout } from '../../../src/workflows/cluster-rollout.ts'
+import { nodeNotice } from '../../../src/workflows/node-notice.ts'
 import { clusterStatus, planRollout } from '../../../src/workflows/read-only.ts'
 import { releaseCluster } from '../../../src/workflows/release-cluster.ts'
+import { Belongings } from '../judge/belongings.ts'
 import { censusOf } from '../judge/census.ts'
 import { judgeDrain } from '../judge/judge-drain.ts'
 import { NewOutages } from '../judge/new-outages.ts'
 import { nodeStatesOf } from '../judge/node-states.ts'
 import { Witness } from '../judge/witness.ts'
 import { NEW_SIZE } from '../sizes.ts'
-import { acceptanceOf, orIncomplete, specOf, TARGET, typeOf } from '../spec.ts'
+import { acceptanceOf, orIncomplete, specOf, TARGET, typeOf, withFields } from '../spec.ts'
 import { later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.ts'
 import { asPayload, Execution, type StoryWorker } from '../virtual/execution.ts'
 import { CancellationScope } from '../virtual/sdk.ts'
@@ -23,7 +28,9 @@ import { applicationsOn, runClusterAutoscaler } from '../world/autoscalers.ts'
 import { runCronJob } from '../world/cron-jobs.ts'
 import { kubectl } from '../world/kubectl.ts'
 import { type Controls, scheduleLife } from '../world/life.ts'
+import { LonePodOwner } from '../world/lone-pods.ts'
 import type { Machine } from '../world/machine.ts'
+import { announce } from '../world/notices.ts'
 import { START_SECONDS, World } from '../world/world.ts'
 import { type Asked, commandOf, type DrainEnd, type DrainStep, type DrainStory, type PlayedDrains } from './story.ts'
 
@@ -31,9 +38,11 @@ const CLUSTER = { cluster: TARGET.cluster, kubernetes: TARGET.kubernetes }
 const WITHOUT_MACHINES = { ...CLUSTER, machines: { provider: 'nodes' } }
 
 const READY_MS = 10_000
+/** The age of the lone pods at the first step. */
+const LONE_SECONDS = 120
 
-type Told = Pick<DrainEnd, 'type' | 'said' | 'result' | 'remedies' | 'doubts'>
-type Job = Extract<DrainStep, { do: 'drain' | 'resize' | 'release' }>
+type Told = Pick<DrainEnd, 'type' | 'said' | 'result' | 'remedies' | 'doubts' | 'notice'>
+type Job = Extract<DrainStep, { do: 'drain' | 'resize' | 'release' | 'notice' | 'look' }>
 
 export function playDrains(story: DrainStory): Promise<PlayedDrains> {
   resetClock(story.isExact === true)
@@ -55,12 +64,16 @@ class User implements Controls {
   execution: Execution | undefined
   readonly #story: DrainStory
   readonly #world: World
+  readonly #belongings: Belongings
+  readonly #owners: readonly LonePodOwner[]
   #worker: StoryWorker
   #isInJob = false
 
   constructor(story: DrainStory) {
     this.#story = story
     this.#world = new World({ ...story, pool: 'old' })
+    this.#belongings = new Belongings(this.#world)
+    this.#owners = (story.lonePods ?? []).map((one) => new LonePodOwner(this.#world, one))
     this.#worker = startWorker(this.#world)
   }
 
@@ -86,7 +99,7 @@ class User implements Controls {
       if (step.do === 'kubectl') await kubectl(world, step.words)
       else if (step.do === 'maintain') await maintain(world.machine(step.node))
       else if (step.do === 'repair') world.faults.repair()
-      else ends.push(await this.#run(step))
+      else ends.push(await this.#run(step, ends.at(-1)))
       world.kubelets.syncAll()
     }
     return { ends, timeline: world.timeline }
@@ -100,16 +113,19 @@ class User implements Controls {
       for (const [at, joining] of added.entries()) world.join(`n-${at + 1}`, joining)
     }
     later(join, (START_SECONDS - addedBefore - seconds()) * 1000)
+    for (const owner of this.#owners) later(() => owner.create(), (START_SECONDS - LONE_SECONDS - seconds()) * 1000)
     scheduleLife(world, this)
     await sleep((START_SECONDS - seconds()) * 1000)
     for (const app of world.apps.values()) app.lackedPodAtStart = app.ready < app.replicas
     if (autoscaler) runClusterAutoscaler(world, autoscaler)
   }
 
-  async #run(job: Job): Promise<DrainEnd> {
-    const [world, story, spec] = [this.#world, this.#story, this.#specOf(job)]
+  async #run(job: Job, last: DrainEnd | undefined): Promise<DrainEnd> {
+    const followed = last?.remedies.find(({ kind, spec }) => kind === job.follows && spec)
+    const [world, story, spec] = [this.#world, this.#story, withFields(this.#specOf(job), followed?.spec)]
     const asked = job.do === 'drain' ? job.asked : undefined
-    const plan = job.do === 'release' ? undefined : await this.#call(planRollout, spec).catch(() => undefined)
+    const hasPlan = job.do === 'drain' || job.do === 'resize'
+    const plan = hasPlan ? await this.#call(planRollout, spec).catch(() => undefined) : undefined
     const [began, atStart, before] = [seconds(), nodeStatesOf(world), censusOf(world)]
     const witness = new Witness(world, false, spec)
     const newOutages = new NewOutages(world)
@@ -127,6 +143,10 @@ class User implements Controls {
       ...nodeStatesOf(world),
       plan,
       deleted: [...world.deleted.keys()],
+      erased: this.#belongings.erased,
+      firstEnds: { ...this.#belongings.firstEnds },
+      mostAtOnce: { ...this.#belongings.mostAtOnce },
+      tries: Object.fromEntries(this.#owners.map(({ given, tries }) => [given.name, [...tries]])),
       places: Object.fromEntries(story.apps.map(({ name }) => [name, placesOf(name).sort()])),
       fewest: witness.fewest,
       downSeconds: witness.downSeconds,
@@ -145,9 +165,9 @@ class User implements Controls {
   #specOf(job: Job): object {
     if (job.do === 'drain') return { ...CLUSTER, ...job.spec, drainNodes: job.asked }
     const pools = { worker: { offering: 'large', select: { labels: { pool: 'old' } } } }
-    return job.do === 'release'
-      ? WITHOUT_MACHINES
-      : specOf(this.#world.story, { spec: { pools, ...job.spec } }, undefined)
+    return job.do === 'resize'
+      ? specOf(this.#world.story, { spec: { pools, ...job.spec } }, undefined)
+      : WITHOUT_MACHINES
   }
 
   #selectedBy({ names, selector, to }: Asked = {}): Machine[] {
@@ -159,10 +179,14 @@ class User implements Controls {
   }
 
   /** Also emits the moments `w-1 is empty` and `the selection is empty`. */
-  #watch(asked: Asked | undefined): Pick<DrainEnd, 'moves' | 'testPods'> & { close(): void } {
+  #watch(asked: Asked | undefined): Pick<DrainEnd, 'moves' | 'testPods' | 'wereCordoned'> & { close(): void } {
     const [world, began] = [this.#world, seconds()]
     const [moves, testPods]: [DrainEnd['moves'][number][], DrainEnd['testPods'][number][]] = [[], []]
+    const wereCordoned: string[] = []
     const subscriptions = [
+      world.moments.subscribe(
+        (moment) => moment.endsWith(' is cordoned') && wereCordoned.push(...moment.split(' ', 1)),
+      ),
       world.takenDown.subscribe(({ app, machine }) => {
         moves.push({ app: app?.name ?? '', from: machine.name, at: seconds() - began, ...nodeStatesOf(world) })
       }),
@@ -176,10 +200,12 @@ class User implements Controls {
         if (this.#selectedBy(asked).every(isEmpty)) world.moments.emit('the selection is empty')
       }),
     ]
-    return { moves, testPods, close: () => void subscriptions.map((unsubscribe) => unsubscribe()) }
+    return { moves, testPods, wereCordoned, close: () => void subscriptions.map((unsubscribe) => unsubscribe()) }
   }
 
   async #execute(job: Job, spec: object): Promise<Told> {
+    if (job.do === 'look') return { type: 'looked', said: '', remedies: [] }
+    if (job.do === 'notice') return this.#handle(job)
     if (job.do === 'release')
       return { type: 'released', said: JSON.stringify(await this.#call(releaseCluster, spec)), remedies: [] }
     const memo = job.do === 'drain' ? { command: [...commandOf(job.asked), '--file', 'SPEC'] } : undefined
@@ -199,6 +225,24 @@ class User implements Controls {
       return { type: error.type ?? '', said: error.message, result: result?.outcome && result, remedies }
     } finally {
       this.#isInJob = false
+    }
+  }
+
+  async #handle({ node, type }: Extract<Job, { do: 'notice' }>): Promise<Told> {
+    const world = this.#world
+    const [settings] = readNoticeSettings(JSON.stringify(CLUSTER), [])
+    const names = { nodeName: node, nodeUid: world.store.find(NODES, '', node)?.metadata.uid }
+    const job = { ...settings, ...names, notice: announce(world, world.machine(node), type), isCleanup: false }
+    try {
+      return {
+        type: 'done',
+        said: '',
+        notice: await this.#call((one) => nodeNotice(one as NoticeJob), job),
+        remedies: [],
+      }
+    } catch (error) {
+      if (!(error instanceof ApplicationFailure)) throw error
+      return { type: error.type ?? '', said: error.message, notice: asPayload(error.details?.[0] ?? {}), remedies: [] }
     }
   }
 

@@ -1,17 +1,21 @@
 // A story of drains and moves, as plain data. All times are seconds.
 
 import type { ClusterStatus, PlanReport } from '../../../src/api/activities.ts'
+import type { NoticeResult } from '../../../src/api/notices.ts'
 import type { RolloutResult } from '../../../src/api/results.ts'
 import type { Remedy } from '../../../src/core/findings/remedy.ts'
 import type { Story, Wrong } from '../story.ts'
 import type { Autoscaler } from '../world/autoscalers.ts'
 import type { CronJob } from '../world/cron-jobs.ts'
+import type { Try } from '../world/lone-pods.ts'
 import type { Joining } from '../world/machine.ts'
+import type { Announced } from '../world/notices.ts'
 
 type Shared = 'nodes' | 'control' | 'room' | 'zones' | 'apps' | 'forbidden' | 'network' | 'bad' | 'life'
+type Options = 'hasNoControl' | 'isExact' | 'apiSeconds' | 'isGroup' | 'mayNotPatchPods'
 
 /** The first nodes are the pool `old`. A bad change is in the pool `new`, or comes with a resize. */
-export interface DrainStory extends Pick<Story, Shared | 'hasNoControl' | 'isExact' | 'apiSeconds'> {
+export interface DrainStory extends Pick<Story, Shared | Options | 'lonePods'> {
   /** The nodes n-1, n-2 and so on. */
   readonly added?: readonly Joining[] | undefined
   /** They join so long before the first step. Default: 60. */
@@ -35,8 +39,12 @@ export type DrainStep = (
   | { readonly do: 'drain'; readonly asked: Asked; readonly spec?: object }
   /** Runs `noderoll release` without a spec. */
   | { readonly do: 'release' }
-  /** Gives the old pool a new size. */
+  /** Gives the old pool a new size. With `isGroup`, that replaces its machines. */
   | { readonly do: 'resize'; readonly spec?: object }
+  /** Azure announces this event 15 minutes ahead, and a worker with the default settings handles it. */
+  | { readonly do: 'notice'; readonly node: string; readonly type: Announced['type'] }
+  /** Runs no job. Its end shows the cluster after the pause. */
+  | { readonly do: 'look' }
   | { readonly do: 'repair' }
   /** Restarts the machine with the bad change, if there is one, and uncordons its node. */
   | { readonly do: 'maintain'; readonly node: string }
@@ -45,6 +53,8 @@ export type DrainStep = (
   /** The pause before each step but the first. Default: 120. */
   readonly pause?: number
   readonly onlyAfterStop?: true
+  /** The user adds the fields of the last stop's first remedy of this kind to the spec. */
+  readonly follows?: Remedy['kind']
   /** It takes place only if no job has stopped. */
   readonly onlyAfterDone?: true
   /** The user also runs `noderoll status` after it. */
@@ -74,6 +84,8 @@ export interface DrainEnd extends NodeStates {
   /** From before the start. Missing if noderoll refuses to plan. */
   readonly plan?: PlanReport | undefined
   readonly result?: RolloutResult | undefined
+  /** The result of a notice, or the details of its failure. */
+  readonly notice?: Partial<NoticeResult> | undefined
   readonly remedies: readonly Remedy[]
   /** The codes of the doubts of a move that is done. */
   readonly doubts?: readonly string[] | undefined
@@ -84,6 +96,16 @@ export interface DrainEnd extends NodeStates {
   readonly moves: readonly (NodeStates & { readonly app: string; readonly from: string; readonly at: number })[]
   readonly testPods: readonly { readonly on: string; readonly at: number }[]
   readonly deleted: readonly string[]
+  /** Each node that has got a cordon during this step. */
+  readonly wereCordoned: readonly string[]
+  /** Since the start of the story: the `folders` whose files are lost, as `app:/folder`. A hostPath has the node's path. */
+  readonly erased: readonly string[]
+  /** Since the start of the story, for each app with `folders` or `isRecreated`: the most pods that have run at once. */
+  readonly mostAtOnce: Readonly<Record<string, number>>
+  /** For those apps: when the first of their pods began to end, from the start of the first step. */
+  readonly firstEnds: Readonly<Record<string, number>>
+  /** The pods that each of `lonePods` has had. */
+  readonly tries: Readonly<Record<string, readonly Try[]>>
   /** By app: the nodes of its Ready pods, their lowest number, and the time without one. */
   readonly places: Readonly<Record<string, readonly string[]>>
   readonly fewest: Readonly<Record<string, number>>

@@ -7,6 +7,7 @@ import { applicationsOn } from '../world/autoscalers.ts'
 import type { RunningPod } from '../world/kubelets.ts'
 import type { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
+import { holdsFiles } from './belongings.ts'
 import { type Count, censusOf } from './census.ts'
 import { unnamedOutages } from './judge.ts'
 import { causeOfStop } from './limits.ts'
@@ -137,7 +138,9 @@ function leftovers(ended: Case): string[] {
     // After a stop, a soft taint keeps the pods that have moved back away from the new nodes.
     const isAvoided =
       !isDone && !has('protected') && ((isMove && machine.isChanged) || world.faults.shownOn.has(machine))
-    const mayBeMarked = isWayBack || isAvoided || has('marked', atStart) || machine.joining?.pool === 'old'
+    const keepsFiles = isSelected && holdsFiles(world, machine)
+    const mayBeMarked =
+      isWayBack || isAvoided || keepsFiles || has('marked', atStart) || machine.joining?.pool === 'old'
     const faults = [
       isDone && isSelected && !doubts?.length && (hasPods || !has('cordoned')) && 'is not empty and cordoned',
       has('cordoned') && !mayStayCordoned && 'is still cordoned',

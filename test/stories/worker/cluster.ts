@@ -78,14 +78,17 @@ export function kubernetesOf(
       if (answer.kind === 'accepted' && !pod) world.rescues.push(seconds())
       return answer
     },
-    stopPod: async (record, mode, signal) => {
+    stopPod: async (...call) => {
+      const [record, mode] = call
       const pod = servingPod(record.uid)
-      await real.stopPod(record, mode, signal)
+      await real.stopPod(...call)
       if (mode === 'dryRun') return
       world.trace(`  stops ${record.name}`)
       if (pod) world.takenDown.emit(pod)
     },
-    isAllowed: async ({ resource }) => !world.story.forbidden?.includes(resource),
+    isAllowed: async ({ verb, resource }) =>
+      !world.story.forbidden?.includes(resource) &&
+      !(world.story.mayNotPatchPods && `${verb} ${resource}` === 'patch pods'),
     controlPlanePods: async () => [],
     serverVersion: async () => 'v1.36.0',
     nodeEvent: async () => undefined,
@@ -107,9 +110,11 @@ function clientOf({ api, story }: World): KubernetesApi {
     if (method !== undefined && !path.endsWith('/eviction')) await sleep(WRITE_MS)
     if (story.apiSeconds) await sleep(story.apiSeconds * 1000)
     const refused = forbidden.find((resource) => path.endsWith(`/${resource}`))
-    const answer = refused
-      ? refusalOf(refused)
-      : await api.call(method ?? 'GET', `${path}?${new URLSearchParams(query)}`, body)
+    const isRefusedPatch = story.mayNotPatchPods && method === 'PATCH' && path.includes('/pods/')
+    const answer =
+      refused || isRefusedPatch
+        ? refusalOf(refused ?? 'pods', refused ? 'list' : 'patch')
+        : await api.call(method ?? 'GET', `${path}?${new URLSearchParams(query)}`, body)
     const status = answer.status === 200 ? null : answer.body
     return {
       code: answer.status,
@@ -122,8 +127,8 @@ function clientOf({ api, story }: World): KubernetesApi {
   return { call, proxyTo: () => null } as unknown as KubernetesApi
 }
 
-function refusalOf(resource: string): { status: number; body: object } {
-  const message = `${resource} is forbidden: User "noderoll" cannot list resource "${resource}"`
+function refusalOf(resource: string, verb: string): { status: number; body: object } {
+  const message = `${resource} is forbidden: User "noderoll" cannot ${verb} resource "${resource}"`
   return { status: 403, body: { kind: 'Status', code: 403, reason: 'Forbidden', message } }
 }
 

@@ -33,7 +33,7 @@ export function groupOf(world: World): object {
     creating++
     later(() => {
       creating--
-      world.join(`n-${++created}`, { pool: 'worker' }, model.offering)
+      world.join(`n-${++created}`, { pool: world.story.pool ?? 'worker' }, model.offering)
     }, CREATE_MS)
   }
   const remove = (machine: Machine): void => {

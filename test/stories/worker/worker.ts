@@ -1,4 +1,5 @@
 import { createActivities } from '../../../src/activities/create.ts'
+import { noticeActivities } from '../../../src/activities/notice/notice-activities.ts'
 import type { Target } from '../../../src/core/model/spec.ts'
 import type { World as Ports } from '../../../src/ports/connections.ts'
 import { onlyNodes } from '../../../src/providers/nodes/provider.ts'
@@ -46,7 +47,8 @@ export function startWorker(world: World): StoryWorker {
   }
   // This step reads the history from before a reset, and a story has none.
   const findLeftApiServer = async () => null
-  return { activities: { ...createActivities(ports as unknown as Ports), findLeftApiServer }, whenLost: new Set() }
+  const all = ports as unknown as Ports
+  return { activities: { ...createActivities(all), ...noticeActivities(all), findLeftApiServer }, whenLost: new Set() }
 }
 
 function machinesOf(world: World): object {

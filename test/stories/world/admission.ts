@@ -3,7 +3,7 @@ import { ApiError } from '../../../simulation/kubernetes/objects/api-error.ts'
 import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.ts'
 import type { World } from './world.ts'
 
-const DENIED = 'admission webhook "policy.example.com" denied the request: unknown registry'
+export const DENIED = 'admission webhook "policy.example.com" denied the request: unknown registry'
 const CALL = 'Post "https://policy.default.svc:443/validate?timeout=8s"'
 
 /** Throws if the policy or the webhook of the story refuses a new pod. */

@@ -5,6 +5,8 @@ import { CloudNativePg } from '../../support/operators/cloud-native-pg.ts'
 import { BUDGETS, networkVolume } from '../../support/operators/operator.ts'
 import type { App, Symptom } from '../story.ts'
 import { later } from '../virtual/clock.ts'
+import { DENIED } from './admission.ts'
+import { mountedBy } from './folders.ts'
 import { type RunningPod, timestamp } from './kubelets.ts'
 import { ZONE } from './machine.ts'
 import type { World } from './world.ts'
@@ -73,10 +75,13 @@ export class RunningApp {
     this.#placeFirstPods()
     const selector = { matchLabels: { app: name } }
     const template = { metadata: { labels: { ...given.labels, app: name, version: '0' } }, spec: await this.#podSpec() }
-    const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas }) }
-    await api.call('POST', this.#path, { metadata: { name }, spec })
+    const strategy = given.isRecreated && { type: 'Recreate' }
+    const spec = { selector, template, strategy, ...(kind !== 'DaemonSet' && { replicas }) }
+    await api.call('POST', this.#path, { metadata: { name, annotations: given.annotations }, spec })
     if (given.isBalanced || given.balancer) await this.#createService()
-    if (given.budget) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable: 1 } })
+    const limit = given.budget ? { maxUnavailable: 1 } : given.minAvailable && { minAvailable: given.minAvailable }
+    if (given.denied) this.#denyPods()
+    if (limit) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, ...limit } })
   }
 
   async #createService(): Promise<void> {
@@ -123,6 +128,16 @@ export class RunningApp {
     })
   }
 
+  /** The pod of a dry run has the name of the running one. */
+  #denyPods(): void {
+    const world = this.#world
+    world.registry.validators.push((resource, { metadata }) => {
+      if (resource !== PODS || metadata.labels?.app !== this.name || !world.hasBegun) return
+      if (this.given.denied === 'always' || world.store.find(PODS, 'default', metadata.name))
+        throw new ApiError(400, 'BadRequest', DENIED)
+    })
+  }
+
   /** Keeps the program, and so its fault. */
   restart(symptom: Symptom | undefined = this.versions.at(-1)): void {
     this.deploy(symptom, { 'kubectl.kubernetes.io/restartedAt': timestamp() })
@@ -159,15 +174,18 @@ export class RunningApp {
     const places = fillsNode ? { requests: { cpu: String(this.#world.room) } } : ONE_PLACE
     const resources = this.kind === 'DaemonSet' ? {} : places
     const source = copies ? { emptyDir: {} } : hostPath && { hostPath: { path: hostPath } }
-    const volumeMounts = source && [{ name: 'data', mountPath: '/data' }]
+    const volumes = source ? [{ name: 'data', ...source }] : await this.#claims()
+    const mounted = this.given.folders && mountedBy(this.given, volumes)
+    const volumeMounts = source ? [{ name: 'data', mountPath: '/data' }] : mounted?.mounts
     return {
+      initContainers: mounted?.initContainers,
       containers: [{ name, image: name, resources, volumeMounts, readinessProbe: { tcpSocket: { port: 80 } } }],
       nodeSelector: pinnedTo ? { [HOST]: pinnedTo } : pool && { pool },
       affinity: affinityOf(this.given),
       tolerations: tolerationsOf(this.given),
       topologySpreadConstraints: spreadOf(this.given),
       priorityClassName: isCritical && 'system-node-critical',
-      volumes: source ? [{ name: 'data', ...source }] : await this.#claims(),
+      volumes: mounted?.volumes ?? volumes,
     }
   }
 

@@ -9,11 +9,12 @@ import {
 import { isTestPod } from '../../../simulation/kubelets/test-pod.ts'
 import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
 import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.ts'
-import type { Symptom } from '../story.ts'
+import type { LonePod, Symptom } from '../story.ts'
 import { cancel, later, seconds } from '../virtual/clock.ts'
 import type { RunningApp } from './app.ts'
 import { isOfJob } from './cron-jobs.ts'
 import type { Fault } from './faults.ts'
+import { lonePodOf, READINESS_GATE } from './lone-pods.ts'
 import type { Machine } from './machine.ts'
 import type { World } from './world.ts'
 
@@ -36,7 +37,8 @@ export class Kubelets {
 
   constructor(world: World) {
     world.store.subscribe(({ resource, object, deleted }) => {
-      if (resource !== PODS || !(object as Pod).spec.nodeName || isTestPod(object) || isOfJob(object)) return
+      if (resource !== PODS || !(object as Pod).spec.nodeName || isTestPod(object)) return
+      if (isOfJob(object) && !lonePodOf(world, object as Pod)) return
       const { uid } = object.metadata
       const pod = this.#pods.get(uid) ?? new RunningPod(world, object as Pod)
       pod.see(object as Pod, deleted)
@@ -65,8 +67,9 @@ export class Kubelets {
 
 export class RunningPod {
   object: Pod
-  /** Missing for a pod of Longhorn. */
+  /** Missing for a pod of Longhorn, and for a lone one. */
   readonly app: RunningApp | undefined
+  readonly lone: LonePod | undefined
   readonly machine: Machine
   readonly container = new Container()
   /** A fault of only this pod. It ends with the pod, or with a boot. */
@@ -89,10 +92,11 @@ export class RunningPod {
     this.#world = world
     this.object = object
     this.app = world.apps.get(object.metadata.labels?.app ?? '')
+    this.lone = lonePodOf(world, object)
     this.machine = world.machine(object.spec.nodeName)
     this.pulledAt = world.faults.nextPull()
     if (this.pulledAt > seconds()) later(() => this.sync(), (this.pulledAt - seconds()) * 1000)
-    this.#startsAt = this.pulledAt + (this.app?.given.mount ?? CREATING_SECONDS)
+    this.#startsAt = this.pulledAt + (this.app?.given.mount ?? this.lone?.pull ?? CREATING_SECONDS)
     this.#syncIn(WATCH_MS)
   }
 
@@ -163,6 +167,13 @@ export class RunningPod {
     this.#report({
       status: { ...status, reason: 'Evicted', message, conditions: [...(status.conditions ?? []), condition] },
     })
+  }
+
+  /** Ends a pod without restarts. Source: Kubernetes, `getPhase` in pkg/kubelet/kubelet_pods.go. */
+  finish(phase: 'Succeeded' | 'Failed'): void {
+    const { status } = pastDeadlinePatch(this.#wire, timestamp()) as { status: Pod['status'] }
+    this.#endsAt = seconds()
+    this.#report({ status: { ...status, phase, reason: undefined } })
   }
 
   crash(): void {
@@ -299,6 +310,7 @@ export class RunningPod {
   #report(patch: unknown, aheadSeconds = this.machine.isChanged ? this.#world.story.clock : 0): void {
     if (patch === null) return
     const { status } = JSON.parse(inWholeSeconds(JSON.stringify(patch)))
+    if (this.lone?.has === 'a readiness gate') status.conditions?.push({ type: READINESS_GATE, status: 'True' })
     if (this.app?.given.hasStartupProbe) for (const one of status.containerStatuses ?? []) one.started = one.ready
     if (this.#failsPull)
       for (const one of status.containerStatuses ?? []) one.state = { waiting: { reason: 'ImagePullBackOff' } }

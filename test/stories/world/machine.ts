@@ -56,6 +56,7 @@ export class Machine {
   readonly #world: World
   #bootId = randomUUID()
   #isCordoned = false
+  #ofAgent: object[] = []
 
   constructor(world: World, name: string, offering = 'small', id = name, joining?: Joining) {
     this.joining = joining
@@ -150,6 +151,12 @@ export class Machine {
     }, SILENT_MS + TOLERATION_MS)
   }
 
+  /** The condition of an agent stays beside those of the kubelet. */
+  reportCondition(condition: object): void {
+    this.#ofAgent = [condition]
+    this.#writeNode('True')
+  }
+
   fillDisk(): void {
     this.hasFullDisk = true
     this.#writeNode('True')
@@ -199,7 +206,8 @@ export class Machine {
       now: timestamp(),
     }
     const [node, old] = [newNode(machine as never, report as never) as Node, store.find(NODES, '', name)]
-    if (old) store.put(NODES, { ...old, status: node.status })
+    const conditions = [...(node.status.conditions ?? []), ...this.#ofAgent]
+    if (old) store.put(NODES, { ...old, status: { ...node.status, conditions } } as Node)
     else registry.create(NODES, '', { ...node })
   }
 }
