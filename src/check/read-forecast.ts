@@ -4,6 +4,7 @@ import { moveObstacles } from '../activities/drain/move-obstacles.ts'
 import { existingDaemonSets } from '../activities/plan/daemon-sets.ts'
 import { tryEvictions, trySuccessors } from '../activities/plan/dry-runs.ts'
 import type { Reading } from '../activities/run/reading.ts'
+import { withLastRuns } from '../activities/workloads/read-last-runs.ts'
 import { READS_AT_ONCE } from '../activities/workloads/workload-reader.ts'
 import { NoderollError } from '../client/noderoll-error.ts'
 import { checkReport, findingsOf } from '../core/check/check-report.ts'
@@ -61,7 +62,8 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const needsVolumes = to !== undefined || listed.some(({ claims }) => claims.length > 0)
   const volumes = needsVolumes ? await rights.read('persistentvolumes', () => cluster.volumes(signal), []) : []
   const nodes = known ?? []
-  const pods = withHiddenRules(withVolumes(withListedDevices(listed, nodes), volumes), nodes, workloads)
+  const runs = await withLastRuns({ ...cluster, budgets: async () => budgets }, listed, signal, [])
+  const pods = withHiddenRules(withVolumes(withListedDevices(runs, nodes), volumes), nodes, workloads)
 
   const [byName, lookup] = [new Map(nodes.map((node) => [node.name, node])), new ListedPods(pods)]
   const wanted =

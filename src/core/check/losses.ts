@@ -1,3 +1,4 @@
+import { mustFinish } from '../drain/filters.ts'
 import { sayRemedies } from '../findings/remedy.ts'
 import { endsWith, keepVolume, lostClaims } from '../forecast/deleted-claims.ts'
 import { isInterruptedJob } from '../forecast/impact.ts'
@@ -6,6 +7,7 @@ import { erasedEmptyDirs, filesLeftBehind } from '../forecast/lost-files.ts'
 import { podName } from '../model/pods.ts'
 import { workloadOf } from '../workloads/workload.ts'
 import { inBoth } from './both.ts'
+import { withDefaults } from './refusals.ts'
 import type { Found } from './report.ts'
 import type { TwoDrains } from './two-drains.ts'
 
@@ -20,7 +22,7 @@ export function* losses({ plain }: TwoDrains): Iterable<Found> {
       remedy: sayRemedies([keepVolume(claim)]),
       remedies: [keepVolume(claim)],
       plain: 'yes',
-      noderoll: 'stops',
+      noderoll: 'refuses',
     }
   const remedy = 'If you need those files, keep them in a plain PersistentVolumeClaim'
   yield* inBoth([...filesLeftBehind(plain), ...erasedEmptyDirs(plain).map((one) => ({ ...one, remedy }))])
@@ -32,6 +34,6 @@ export function* losses({ plain }: TwoDrains): Iterable<Found> {
       reason: 'it runs a job, and the eviction ends that run',
       remedy: 'Drain after the job has finished, or let the job save its progress',
       plain: 'yes',
-      noderoll: 'yes',
+      noderoll: mustFinish(pod, withDefaults(plain).policy) ? 'no' : 'yes',
     }
 }

@@ -7,6 +7,7 @@ import { isServing } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { belongsToNode } from '../workloads/room.ts'
 import { beforeCordon, stopsDrain } from './move.ts'
+import { withDefaults } from './refusals.ts'
 import type { CheckFinding, NextDrain } from './report.ts'
 
 /** Each try packs pods into the whole cluster. */
@@ -26,12 +27,17 @@ export function nextDrain(
 ): NextDrain | undefined {
   const nodesOf = (some: readonly CheckFinding[]): Set<string> => new Set(some.flatMap(({ nodes }) => nodes))
   const blocked = nodesOf(
-    findings.filter(({ kind, noderoll }) => noderoll === 'stops' || (kind === 'block' && noderoll === 'yes')),
+    // The command gives up the folders of its pods.
+    findings.filter(
+      ({ kind, code, noderoll }) =>
+        noderoll === 'stops' ||
+        (noderoll === 'refuses' && (kind !== 'data' || code === 'claimDeleted')) ||
+        (kind === 'block' && noderoll === 'yes'),
+    ),
   )
   const harmed = nodesOf(findings.filter(({ code, noderoll }) => code === 'noOtherNode' && noderoll === 'yes'))
-  const { isUnavoidable: _, ...policy } = facts.policy
   const atRisk = (nodes: readonly NodeRecord[]): string[] =>
-    foldersAtRisk({ ...facts, policy, pods: nodes.flatMap(({ name }) => lookup.on(name)) })
+    foldersAtRisk({ ...withDefaults(facts), pods: nodes.flatMap(({ name }) => lookup.on(name)) })
   const erases = (node: NodeRecord): boolean => atRisk([node]).length > 0
   const toDrain = (drain: NodeDrain, nodes: readonly NodeRecord[]): NextDrain => ({
     arguments: [

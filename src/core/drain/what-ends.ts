@@ -82,7 +82,10 @@ function filesOf(pod: PodRecord, { isEvicted, moves, erasesDisk, erasesTempDisk 
 function isScratch(pod: PodRecord, place: PodData['place'], path: string): boolean {
   const isKnown = (pattern: string): boolean => matchesPattern(pattern, `${nameToAccept(pod)}:${path}`)
   if (markedFolders(pod).some((folder) => isFolder(folder, path))) return true
-  return place !== 'hostPath' && (pod.scratchPaths?.includes(path) === true || KNOWN_SCRATCH.some(isKnown))
+  return (
+    place !== 'hostPath' &&
+    (pod.scratchPaths?.includes(path) === true || (!pod.usesAcme && KNOWN_SCRATCH.some(isKnown)))
+  )
 }
 
 export function markedFolders({ annotations }: PodRecord): string[] {
