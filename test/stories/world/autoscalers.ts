@@ -1,6 +1,7 @@
 // Models of the two common autoscalers. They have only the habits that a drain meets.
 
 import { NODES } from '../../../simulation/kubernetes/kinds/node.ts'
+import { isFinished } from '../../../simulation/kubernetes/kinds/pod.ts'
 import { later, seconds, sleep } from '../virtual/clock.ts'
 import type { RunningApp } from './app.ts'
 import type { RunningPod } from './kubelets.ts'
@@ -100,5 +101,7 @@ export async function evictAll(world: World, machine: Machine): Promise<void> {
 }
 
 export function applicationsOn({ kubelets }: World, machine: Machine): RunningPod[] {
-  return kubelets.on(machine).filter(({ app }) => app !== undefined && app.kind !== 'DaemonSet')
+  const counts = ({ app, lone, object }: RunningPod): boolean =>
+    lone ? !isFinished(object) : app !== undefined && app.kind !== 'DaemonSet'
+  return kubelets.on(machine).filter(counts)
 }
