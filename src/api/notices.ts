@@ -35,6 +35,8 @@ export interface NoticeHarm {
   /** The pods that have stayed on the node, because only an eviction would have lost their data. */
   readonly staying?: readonly string[]
   readonly lost?: Losses
+  /** For example about a pod whose successor has started while it still ran. */
+  readonly warnings?: readonly string[]
 }
 
 export interface NoticeResult extends NoticeHarm {

@@ -29,11 +29,12 @@ export function notifyOfFailure(job: NoticeJob, { type, message }: Failed): Prom
 
 /** Returns `result`. Sends nothing for the event of a rollout, which has its own notifications. */
 export async function notifyOfEnd(job: NoticeJob, result: NoticeResult): Promise<NoticeResult> {
-  const { drain, whyNotApproved, node, lost } = result
+  const { drain, whyNotApproved, node, lost, warnings = [] } = result
   const lines = [
     DRAINS[drain],
     lost && `The event has cost the local data or the work of ${sayNames([...lost.data, ...lost.pods])}`,
     whyNotApproved && `noderoll did not approve the event: ${whyNotApproved}`,
+    ...warnings,
     NODES[node],
   ]
   if (drain !== 'byRollout') await send(job, 'done', 'is over', lines)

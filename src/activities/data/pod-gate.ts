@@ -37,7 +37,10 @@ export class PodGate {
     const [how, name] = [{ ...ending, overlaps }, nameToAccept(read)]
     const pod = permit(read, how, this.#policy)
     if (pod === null)
-      throw new PortError('refused', `pod ${podName(read)} ${sayRefused(read, unaccepted(read, how, this.#policy))}`)
+      throw new PortError(
+        'refused',
+        `pod ${podName(read)} ${sayRefused(read, unaccepted(read, how, this.#policy), this.#policy)}`,
+      )
     for (const warning of await mustKeepClaims(this.#step, pod, this.#ofVolumes)) this.warnings.add(warning)
     this.#step.attempt.mayStillAct()
     const ended = (): void => {

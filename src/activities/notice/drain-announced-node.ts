@@ -5,8 +5,6 @@ import { type Returning, withLastEvictions } from '../../core/drain/returning.ts
 import { exclusionForNotice } from '../../core/marks/exclusion.ts'
 import { NOTHING } from '../../core/marks/transition.ts'
 import type { NodeRecord } from '../../core/model/node.ts'
-import { type PodRecord, podName } from '../../core/model/pods.ts'
-import type { DrainPolicy } from '../../core/model/spec.ts'
 import {
   graceWithin,
   hasTimeToWait,
@@ -16,16 +14,14 @@ import {
 } from '../../core/notices/notice-drain.ts'
 import { cordonForNotice } from '../../core/notices/notice-mark.ts'
 import { currentNotice } from '../../core/notices/notice-state.ts'
-import { bounded } from '../../core/text/lists.ts'
-import { belongsToNode } from '../../core/workloads/room.ts'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.ts'
-import { PodGate } from '../data/pod-gate.ts'
 import { drain } from '../drain/drain.ts'
 import type { DrainOwner } from '../drain/drain-owner.ts'
 import { removeStoppedPods } from '../drain/stopped-pods.ts'
 import { defineStep, type Step } from '../run/define-step.ts'
 import { normal } from '../run/node-events.ts'
 import { announcedNode, changeAnnouncedNode, tellOfNotice } from './announced-node.ts'
+import { withHarm } from './notice-harm.ts'
 
 class Withdrawn extends Error {}
 
@@ -76,14 +72,11 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
       const listening = { ...step, attempt: { ...attempt, waitsFor } }
       const sinceMs = Context.current().info.scheduledTimestampMs
       const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs }
-      const [node, kept] = [await confirm(), await podsWithData(step, job.nodeName, policy)]
-      const input = { policy: { ...policy, keptPods: kept.map(({ uid }) => uid) }, limitSeconds, pace }
-      const { evicted, losses } = await drain(listening, input, node, owner)
+      const node = await confirm()
+      const { evicted, ...harm } = await withHarm(step, node, policy, (own) =>
+        drain(listening, { policy: own, limitSeconds, pace }, node, owner),
+      )
       await exclude()
-      const harm = {
-        ...(kept.length > 0 && { staying: bounded(kept.map(podName)) }),
-        ...(losses && losses.data.length + losses.pods.length > 0 && { lost: losses }),
-      }
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
       return { kind: 'drained', returning, ...harm }
     } catch (error) {
@@ -98,11 +91,3 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
     }
   },
 )
-
-/** An eviction would lose their data, which the restart of their machine keeps. */
-async function podsWithData(step: Step, node: string, policy: DrainPolicy): Promise<PodRecord[]> {
-  const [gate, kept] = [new PodGate(step, policy), [] as PodRecord[]]
-  const pods = policy.keepsDisk ? await step.connections.cluster.podsOn(node, step.attempt.signal) : []
-  for (const pod of pods) if (!belongsToNode(pod) && (await gate.keepsForData(pod))) kept.push(pod)
-  return kept
-}

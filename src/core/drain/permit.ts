@@ -43,12 +43,13 @@ export function isNamed(pod: PodRecord, { mayLoseData = [] }: LossPolicy, path?:
 function isAccepted(harm: PodHarm, pod: PodRecord, policy: LossPolicy): boolean {
   const { emptyDir, barePods, isUnavoidable = false, keepsDisk } = policy
   const isSafeToEvict = pod.annotations[SAFE_TO_EVICT] === 'true'
+  const endsWithMachine = isUnavoidable && !keepsDisk
   if (!('path' in harm))
-    return harm.kind === 'pod' ? barePods === 'evict' : isUnavoidable || (harm.kind === 'run' && isSafeToEvict)
+    return { pod: barePods === 'evict', run: isUnavoidable || isSafeToEvict, secondWriter: endsWithMachine }[harm.kind]
   const { kind, place, path } = harm
   if (isNamed(pod, policy, path)) return true
   if (place === 'emptyDir' && emptyDir !== 'deleteScratch') return emptyDir === 'delete'
-  const endsAnyway = isUnavoidable && (!keepsDisk || pod.memoryPaths?.includes(path) === true)
+  const endsAnyway = endsWithMachine || (isUnavoidable && pod.memoryPaths?.includes(path) === true)
   return kind === 'scratch' || endsAnyway || isSafeToEvict || pod.safePaths?.includes(path) === true
 }
 
@@ -72,6 +73,13 @@ export function sayHarms(harms: readonly PodHarm[]): string {
   return [...others, ...(files.length > 0 ? [`would lose the data in ${sayData(files)}`] : [])].join(', and ')
 }
 
-export function sayRefused(pod: PodRecord, harms: readonly PodHarm[]): string {
-  return `${sayHarms(harms)} (to evict it, add ${sayAccepting(namesToAccept(pod, harms))})`
+/** The settings for notices give up nothing by name. */
+export function sayRefused(
+  pod: PodRecord,
+  harms: readonly PodHarm[],
+  policy: LossPolicy,
+  why = sayHarms(harms),
+): string {
+  const names = harms.length > 0 ? namesToAccept(pod, harms) : [nameToAccept(pod)]
+  return policy.isUnavoidable ? why : `${why} (to evict it, add ${sayAccepting(names)})`
 }

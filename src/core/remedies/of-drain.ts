@@ -14,6 +14,7 @@ import { sayTimeSpan } from '../time/time-span.ts'
 const FEW_NODES = 5
 const MOST_IGNORED = 10
 const PROTECTED = 'protected from scale-down until the next job or noderoll release'
+const HAS_DATA = 'A node with local data stays protected from scale-down until noderoll release.'
 
 const TEXTS = {
   'After a repair': 'fix the cause, then start the same drain again',
@@ -120,7 +121,8 @@ export function sayEmptied(drain: DrainAccount): string {
         ? `${saySome(nodes)} is not cordoned.`
         : `All ${which} nodes take pods.`
       : `Cordoned: ${saySome(cordoned)}.${cordoned.count < nodes.count ? ' The others take pods.' : ''}`
-  return `${saySome(emptied) || 'no node'}. ${state}${areProtected ? ` They cost money, and are ${PROTECTED}.` : ''}`
+  const protection = isMove(drain) ? `They cost money, and are ${PROTECTED}.` : HAS_DATA
+  return `${saySome(emptied) || 'no node'}. ${state}${areProtected ? ` ${protection}` : ''}`
 }
 
 /** Returns the first sentence after a drain that is done. */
@@ -145,7 +147,7 @@ export function drainVerdictLines(drain: DrainAccount, { bullet = '- ', allClear
           ]
         : []),
       ...(staying ? [`These pods stay: ${sayNames(staying)}.`] : []),
-      ...(drain.areProtected ? ['A node with local data stays protected from scale-down until noderoll release.'] : []),
+      ...(drain.areProtected ? [HAS_DATA] : []),
       ...(waiting.length > 0 ? [`A pod waits for the uncordon: ${sayNames(waiting.map(withoutKind))}.`] : []),
     ]
   const { ignored, unseenJobs, untested = [] } = drain

@@ -184,7 +184,10 @@ function whileStarting({ fates, judged, around }: LeftBroken): Remedy[] {
 }
 
 function takeBack(staying: readonly PodFate[], left: LeftBroken): Remedy[] {
-  if (staying.length === 0 || left.changes.every(needsNoWayBack)) return []
+  const kept = podsWith(staying, 'data')
+  const save = `save the files of ${sayWorkloads(kept)}, which noderoll has not moved back: ${WHY_IT_STAYS.data}`
+  if (left.changes.every(needsNoWayBack)) return kept.length > 0 ? [{ kind: 'repair', text: save }] : []
+  if (staying.length === 0) return []
   const pods = staying.map(({ pod }) => pod)
   const why = union(staying.flatMap(({ fate }) => WHY_IT_STAYS[fate] ?? [])).join('; ')
   const nodes = union(pods.flatMap(({ nodeName }) => nodeName ?? []))

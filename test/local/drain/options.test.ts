@@ -158,6 +158,26 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
     expect(text).toMatch(/w-1 is empty and cordoned.*data of default\/db is lost/)
   })
 
+  it('asks on a terminal before it gives up a folder, and neither the default nor --yes does', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'cache', { on: ['w-1'], startMs: 0, spec: withEmptyDir('/data') })
+    const { commands } = await drainShell(bed)
+    const start = (...more: string[]) => commands.screen(['drain', 'w-1', '--ready-timeout', '1m', ...more])
+
+    expect(await start('--yes').ended).toBe(3)
+    const declined = start()
+    await declined.shows('Accept this loss, and show the plan? [y/N]')
+    declined.type('\r')
+    expect([await declined.ended, await nodesOf(bed, 'cache'), await cordonedNodes(bed)]).toEqual([3, ['w-1'], []])
+
+    const accepted = start()
+    await accepted.shows('Accept this loss, and show the plan? [y/N]')
+    accepted.type('y\r')
+    await accepted.shows('Data of default/cache will be lost')
+    accepted.type('y\r')
+    expect([await accepted.ended, await nodesOf(bed, 'cache')]).toEqual([0, ['w-2']])
+  })
+
   it('drains only after the answer y, and after --accept-pending if the pods find no room', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'web', { on: ['w-1'], startMs: 0 })

@@ -201,6 +201,15 @@ describeRollout('safe by default', {}, (bed) => {
       {},
       true,
     ],
+    [
+      'no retry, and a rule that ignores one exit code',
+      {
+        backoffLimit: 0,
+        podFailurePolicy: { rules: [{ action: 'Ignore', onExitCodes: { operator: 'In', values: [137] } }] },
+      },
+      {},
+      true,
+    ],
     ['retries', {}, {}, false],
   ])('a Job with %s', async (_, limit, annotations, isAwaited) => {
     const { api } = bed.kube

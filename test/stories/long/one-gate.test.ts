@@ -141,7 +141,7 @@ const deniesTheAllClear: Check = async (way, thing, folder) => {
   expect(doubted).toMatchObject({ doubts: ['dataOnOldNodes'], protected: ['w-1', 'w-2'], erased: [] })
   expect(doubted.result?.allClear).toBeUndefined()
   expectSuccess(accepted)
-  expect(accepted.result?.lostData?.names).toEqual(naming())
+  expect(accepted.result?.drain?.ignored).toEqual(naming())
 }
 
 const isKept: Check = async (way, thing, folder) => {
@@ -213,6 +213,13 @@ const neverRunsTwice: Check = async (way, thing) => {
   expect(end.mostAtOnce).toEqual({ app: 1 })
   // Wherever the pod does not simply move, the user must hear of it.
   expect(JSON.stringify([end.said, end.notice])).toContain('default/app')
+}
+
+/** Its machine ends anyway, and only an eviction lets it shut down. */
+const isNamedAsTwoWriters: Check = async (way, thing) => {
+  const [end] = await way(thing)
+
+  expect(end.notice?.warnings).toEqual([expect.stringContaining('two pods of Deployment default/app')])
 }
 
 const isRefusedAlone: Check = async (way, thing) => {
@@ -411,7 +418,7 @@ const TABLE: [string, Row, Cells][] = [
       'the way back of a move': [isRefusedAlone, movesBack],
       'the way back of a resize': [neverRunsTwice, movesBack],
       'a Reboot': [neverRunsTwice, passes],
-      'a Terminate': [neverRunsTwice, passes],
+      'a Terminate': [isNamedAsTwoWriters, passes],
       'a scale-down': NOT_ON_THE_NODE,
     },
   ],

@@ -80,7 +80,7 @@ it('says a cause and its remedy once for all its findings, and what happens only
 it('names the blocked nodes in its first line and beside the block, although their names are long', () => {
   const blocks = findings.filter(({ code }) => code === 'podWithoutController').slice(0, 2)
 
-  const [head, rows] = checkText({ ...WORST, findings: blocks }, false, []).split('\n\n')
+  const [head, rows] = checkText({ ...WORST, findings: blocks }, false, []).split(/\n +with +with\n/)
 
   expect(head?.replace(/\s+/g, ' ')).toContain(`fails on ${nodes[0]}, ${nodes[1]}`)
   expect(rows).toContain(`(${nodes[0]})`)

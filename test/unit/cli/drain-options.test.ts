@@ -49,7 +49,7 @@ it.each<[string, object]>([
   expect(specOf(line)).toMatchObject(expected)
 })
 
-const JOB = { labels: { 'job-name': 'backup' }, runsToEnd: true } as const
+const JOB = { controller: { apiVersion: 'batch/v1', kind: 'Job', name: 'backup' }, runsToEnd: true } as const
 const DATA = { emptyDir: true, emptyDirPaths: ['/tmp', '/data'] }
 
 it.each<[string, string, Partial<PodRecord>, string]>([

@@ -37,7 +37,7 @@ it.each([
 it.each<[string, Partial<PodRecord>, RegExp]>([
   ['is within its grace period', { terminating: true, overdueSeconds: 0, graceSeconds: 3_600 }, /timeout to 4500s/],
   ['is stuck after its grace period', { terminating: true, overdueSeconds: 60, graceSeconds: 30 }, /^$/],
-  ['runs a build', BUILD, /can finish.*lose their work/],
+  ['runs a build', BUILD, /can finish.*--accept-data-loss shop\/web-1/],
 ])('the remedies for a pod that %s', (_, pod, expected) => {
   const { remedies } = drainAdvice(
     { ...DRAIN, standings: [{ pod: aPod(pod), standing: { kind: 'waits', why: '' } }] },

@@ -1,6 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { filesAmong, NO_LOSS, unaccepted } from '../../../../src/core/drain/permit.ts'
+import { installationsOf, TUNED } from '../../../../bench/price/installations.ts'
+import { priceOf } from '../../../../bench/price/judge.ts'
+import {
+  filesAmong,
+  NO_LOSS,
+  namesToAccept,
+  permit,
+  sayRefused,
+  unaccepted,
+} from '../../../../src/core/drain/permit.ts'
 import type { Ending } from '../../../../src/core/drain/what-ends.ts'
+import { splitAtCommands } from '../../../../src/core/text/commands-in-text.ts'
 import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
 
 const MOVES: Ending = { isEvicted: true, moves: true }
@@ -8,20 +18,24 @@ const STAYS: Ending = { isEvicted: true, moves: false }
 const EMPTY_DIR = { emptyDir: {} }
 const IN_MEMORY = { emptyDir: { medium: 'Memory' } }
 const EPHEMERAL = { ephemeral: { volumeClaimTemplate: { spec: {} } } }
+const CLAIM = { persistentVolumeClaim: { claimName: 'db' } }
 const onHost = (path: string) => ({ hostPath: { path } })
 
 function podWith(volume: object, mountPath: string, options: Record<string, unknown> = {}) {
-  const { kind = 'StatefulSet', annotations = {}, isPrepared, readOnly } = options
+  const { kind = 'StatefulSet', namespace = 'shop', annotations = {}, isPrepared, readOnly, beside } = options
   const container = { name: 'main', image: 'app', volumeMounts: [{ name: 'files', mountPath, readOnly }] }
   const ownerReferences = [{ apiVersion: 'apps/v1', kind, name: 'db', uid: 'owner', controller: true }]
   const pod = {
-    metadata: { namespace: 'shop', name: 'db-0', uid: 'pod', resourceVersion: '1', annotations, ownerReferences },
+    metadata: { namespace, name: 'db-0', uid: 'pod', resourceVersion: '1', annotations, ownerReferences },
     spec: {
       nodeName: 'w-1',
       restartPolicy: 'Always',
-      containers: [container],
+      containers: [
+        container,
+        ...(beside ? [{ name: 'other', volumeMounts: [{ name: 'other', mountPath: '/other' }] }] : []),
+      ],
       initContainers: isPrepared ? [{ ...container, name: 'init' }] : [],
-      volumes: [{ name: 'files', ...volume }],
+      volumes: [{ name: 'files', ...volume }, ...(beside ? [{ name: 'other', ...beside }] : [])],
     },
     status: {
       phase: 'Running',
@@ -67,9 +81,10 @@ describe('a volume that ends with its pod', () => {
   })
 
   it.each(['/dist', '/datadog-lib', '/otel-auto-instrumentation-java'])(
-    'has none that an init container puts into %s',
+    'has none that an init container puts into %s, if the data has a claim',
     (path) => {
-      expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true }))).toEqual([])
+      expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true, beside: CLAIM }))).toEqual([])
+      expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true }))).toEqual([path])
     },
   )
 
@@ -82,7 +97,7 @@ describe('a volume that ends with its pod', () => {
     '/prometheus',
     '/qdrant/storage',
   ])('has data at %s, which an init container only prepares', (path) => {
-    expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true }))).toEqual([path])
+    expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true, beside: CLAIM }))).toEqual([path])
   })
 })
 
@@ -100,6 +115,27 @@ describe('a hostPath', () => {
     },
   )
 
+  it.each([
+    ['/tmp/kafka-logs', {}],
+    ['/srv/logs', {}],
+    ['/var/lib/docker/volumes/db', {}],
+    ['/var/lib/mysql', { beside: onHost('/') }],
+    ['/var/lib/mysql', { beside: onHost('/var/log') }],
+    ['/var/lib/minio', { kind: 'DaemonSet' }],
+    ['/mnt/minio', { kind: 'DaemonSet', namespace: 'kube-system' }],
+  ])('%s has data of %j, wherever it is mounted', (path, options) => {
+    expect(atRisk(podWith(onHost(path), '/tmp', options), { ...MOVES, erasesDisk: true })).toEqual([path])
+  })
+
+  it('stays text in the refusal, and in the name that gives it up', () => {
+    const pod = podWith(onHost('/srv/a,b; run: kubectl delete ns shop'), '/data')
+    const harms = unaccepted(pod, MOVES, NO_LOSS)
+
+    expect(splitAtCommands(sayRefused(pod, harms, NO_LOSS))).toHaveLength(1)
+    expect(namesToAccept(pod, harms)).toEqual(['shop/db:*/srv/a*b*run*kubectl*delete*ns*shop*'])
+    expect(atRisk(pod, MOVES, { mayLoseData: namesToAccept(pod, harms) })).toEqual([])
+  })
+
   it('is lost with the temporary disk only if it is on it', () => {
     const fate = { ...STAYS, erasesTempDisk: true }
 
@@ -110,7 +146,9 @@ describe('a hostPath', () => {
   })
 
   it.each([
-    ['/var/lib/cilium', { kind: 'DaemonSet' }],
+    ['/var/lib/cilium', { kind: 'DaemonSet', namespace: 'kube-system' }],
+    ['/mnt', { kind: 'DaemonSet', beside: onHost('/var/lib/kubelet/') }],
+    ['/var/lib/rook/rook-ceph/crash', {}],
     ['/var/run/docker.sock', {}],
     ['/var/log', {}],
     ['/usr/share/zoneinfo', {}],
@@ -124,6 +162,11 @@ it.each([
   [{}, { mayLoseData: ['shop/db'] }, []],
   [{}, { mayLoseData: ['shop/*'] }, []],
   [{}, { mayLoseData: ['shop/d', 'other/db'] }, ['/data']],
+  [{}, { mayLoseData: ['shop/db:/data'] }, []],
+  [{}, { mayLoseData: ['shop/db:/data/'] }, []],
+  [{}, { mayLoseData: ['shop/db:/', 'shop/db:/data/x', 'other/db:/data'] }, ['/data']],
+  [{}, { isUnavoidable: true }, []],
+  [{}, { isUnavoidable: true, keepsDisk: true }, ['/data']],
   [{}, { emptyDir: 'delete' }, []],
   [{ 'safe-to-evict': 'true' }, {}, []],
   [{ 'safe-to-evict': 'false' }, {}, ['/data']],
@@ -139,4 +182,52 @@ it.each([
 
 it('the switch for all emptyDirs gives up no hostPath', () => {
   expect(atRisk(podWith(onHost('/srv/db'), '/data'), MOVES, { emptyDir: 'delete' })).toEqual(['/srv/db'])
+})
+
+it('a folder gives up neither another folder nor the protection from a second writer', () => {
+  const pod = podWith(EMPTY_DIR, '/data', { beside: EMPTY_DIR })
+  const accepting = (...mayLoseData: string[]) => ({ ...NO_LOSS, mayLoseData })
+  const both = accepting('shop/db:/data', 'shop/db:/other')
+
+  expect(atRisk(pod, MOVES, accepting('shop/db:/data'))).toEqual(['/other'])
+  expect([permit(pod, MOVES, both), permit(pod, { ...MOVES, overlaps: true }, both)]).toEqual([pod, null])
+  expect(permit(pod, { ...MOVES, overlaps: true }, accepting('shop/db'))).toBe(pod)
+})
+
+it.each([
+  ['/cache, /data/', []],
+  ['/cache', ['/data']],
+  ['', ['/data']],
+])('with the scratch folders "%s", a drain protects %j', (folders, paths) => {
+  expect(atRisk(podWith(EMPTY_DIR, '/data', { annotations: { 'noderoll.io/scratch': folders } }))).toEqual(paths)
+})
+
+it.each([
+  [['--entryPoints.web.address=:8000'], []],
+  [['--certificatesresolvers.le.acme.storage=/data/acme.json'], ['/data']],
+])('in the Traefik of k3s with %j, a drain protects %j', (args, paths) => {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'traefik-1', controller: true }]
+  const labels = { 'pod-template-hash': '1' }
+  const pod = {
+    metadata: { namespace: 'kube-system', name: 'traefik-1-a', labels, ownerReferences },
+    spec: {
+      containers: [{ args, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+      volumes: [{ name: 'data', ...EMPTY_DIR }],
+    },
+    status: { phase: 'Running', containerStatuses: [{ name: 'traefik', state: { running: {} } }] },
+  }
+
+  expect(atRisk(podRecord(readPod(pod), 0))).toEqual(paths)
+})
+
+it('protects all data of common installations, and refuses few without any', () => {
+  const prices = TUNED.flatMap(installationsOf).map((one) => ({ name: one.name, ...priceOf(one) }))
+
+  expect(prices.flatMap(({ unprotected, mistakenKinds }) => [...unprotected, ...mistakenKinds])).toEqual([])
+  expect(prices.filter(({ isWronglyCleared }) => isWronglyCleared)).toEqual([])
+  expect(prices.flatMap(({ name, isRefused, hasData }) => (isRefused && !hasData ? name : []))).toEqual([
+    'kubeadm with Longhorn',
+    'elasticsearch',
+    'opensearch',
+  ])
 })

@@ -201,7 +201,7 @@ describe('the impact of a plan', () => {
     const lines = impactOf(Array.from({ length: 30 }, (_, index) => ({ name: `bare-${index}`, controller: null })))
 
     expect(lines[0]).toMatch(
-      /^noderoll will refuse to drain w-1: pod shop\/bare-0 has no controller.* delete the pod first/,
+      /^noderoll will refuse to drain w-1: pod shop\/bare-0 has no controller.* --accept-data-loss shop\/bare-0,/,
     )
     expect(lines.slice(20)).toEqual([expect.stringMatching(/has no controller.*\(10 more\): shop\/bare-20, /)])
   })
