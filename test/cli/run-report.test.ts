@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { addBudget, runWorkload } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../support/rollout/batch-pods.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { commandsFor, reportIn } from '../support/rollout/run-commands.ts'
 
@@ -34,12 +34,12 @@ describeRollout('run --report', {}, (bed) => {
   it('names the predicted failure that has kept a strict rollout from starting', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'single', { on: 'w-2' })
-    await addBudget(bed.kube.api, 'single', 1)
+    await addStuckBudget(bed.kube.api, 'single', 1)
     const commands = await commandsFor(bed.spec({ pools: { worker: { offering: 'large' } } }))
 
     expect(await commands.run([...RUN, '--strict'])).toMatchObject({ code: 7 })
 
-    expect((await reportIn(commands)).error).toContain('default/single never allows an eviction')
+    expect((await reportIn(commands)).error).toContain('default/single allows no eviction')
   })
 
   it('reports a cancel, a success and nothing to do, and keeps the exit code if a file fails', async () => {

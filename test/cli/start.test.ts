@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { RolloutRequest } from '../../src/spec/schema.ts'
 import { answer } from '../support/proxy.ts'
-import { addBudget } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget } from '../support/rollout/batch-pods.ts'
 import { CommandBed } from '../support/rollout/command.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { place } from '../support/rollout/placed-pods.ts'
@@ -48,7 +48,7 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
   /** Its budget allows no eviction, so the plan expects the drain to fail. */
   async function addHeldPod(): Promise<void> {
     await place(bed, 'debug', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'debug', 1)
+    await addStuckBudget(bed.kube.api, 'debug', 1)
   }
 
   it('warns of a predicted failure on stderr, and starts without a question if there is no terminal', async () => {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { addBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.ts'
 import { RolloutBed } from '../support/rollout/rollout-bed.ts'
 import { stockShell } from '../support/temporal/stock-shell.ts'
 import { startTemporal, type TemporalServer } from '../support/temporal/temporal.ts'
@@ -50,7 +50,7 @@ describe('the temporal commands in the docs', () => {
     await bed.startWorker()
     // This pod and its budget block the first drain, so that the rollout is still running when the test sends signals.
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'web', 1)
+    await addStuckBudget(bed.kube.api, 'web', 1)
   })
   afterAll(async () => {
     await bed.clean()

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { NoderollClient } from '../../src/client/index.ts'
 import { outOfService, stops } from '../rollout/temporal/scenes.ts'
 import { offerings } from '../support/open-change/bad-change.ts'
-import { addBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, evictions } from '../support/rollout/batch-pods.ts'
 import { CommandBed } from '../support/rollout/command.ts'
 import { allowDrain, cordonedNodes, drainSpec, withEmptyDir } from '../support/rollout/drain-shell.ts'
 import { place } from '../support/rollout/placed-pods.ts'
@@ -79,7 +79,7 @@ describeUpgrade('the current worker after the release', LAST_RELEASE, (bed) => {
   itBeforeRelease('ends a blocked drain, and uncordons its node', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await Promise.all([addBudget(bed.kube.api, 'db', 1), allowDrain(bed)])
+    await Promise.all([addStuckBudget(bed.kube.api, 'db', 1), allowDrain(bed)])
     const [spec, since] = [drainSpec(bed, { names: ['w-1'] }), await bed.kube.audit.mark()]
     const isBlocked = async () => (await evictions(bed.kube, since)).some(({ code }) => code === 429)
     const old = await beginAndKill(bed, LAST_RELEASE, spec, (kill) =>

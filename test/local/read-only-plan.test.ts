@@ -69,13 +69,13 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
 
     const [findings, permissions] = text.stdout.split('refused: a rollout needs more permissions')
     expect([text.code, json.code]).toEqual([3, 3])
-    expect(findings).toMatch(/: resize .*pods request [\d.]+ CPUs?, 1\.\d GiB.*EXPECTED TO FAIL.*default\/web/s)
-    expect(findings).not.toMatch(/refused|may not|permission/)
+    expect(findings).toMatch(/: resize .*pods request [\d.]+ CPUs?, 1\.\d GiB.*refused: .*default\/web never/s)
+    expect(findings).not.toMatch(/may not|permission/)
     expect(permissions).toMatch(/records\.yaml.*patch nodes.*create pods\/eviction/s)
     expect(permissions).not.toMatch(/may not (get|list)/)
     const plan: PlanReport = JSON.parse(json.stdout)
     expect(plan.refusals).toContainEqual(expect.stringContaining('may not patch nodes'))
-    expect(plan.predictedFailures).toMatchObject([{ kind: 'budget' }])
+    expect(plan.refusals).toContainEqual(expect.stringContaining('default/web never allows an eviction'))
     expect([await writesSince(bed, start), bed.acts()]).toEqual([[], []])
   })
 

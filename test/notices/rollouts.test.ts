@@ -3,7 +3,7 @@ import { cancelSignal, pauseSignal } from '../../src/api/messages.ts'
 import { useNewImage } from '../support/azure/new-image.ts'
 import { NoticeBed, VM } from '../support/notices/notice-bed.ts'
 import { expectAsFound, found } from '../support/rollout/batch-nodes.ts'
-import { addBudget } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget } from '../support/rollout/batch-pods.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { beforeNth } from '../support/rollout/workloads.ts'
 import { waitUntil } from '../support/wait.ts'
@@ -54,7 +54,7 @@ describeRollout('notices during a rollout', {}, (bed) => {
     await azure.startAzure()
     const first = azure.events.nodeOf('workers_0')
     await azure.deploy('web', { on: {}, replicas: 2, apart: true })
-    await addBudget(bed.kube.api, 'web', 2)
+    await addStuckBudget(bed.kube.api, 'web', 2)
     await Promise.all([azure.agents.start('workers_0'), azure.startWorker()])
     const before = await found(bed)
     useNewImage(azure)

@@ -3,7 +3,7 @@ import { parse, stringify } from 'yaml'
 import { startReceiver } from '../support/endpoints/receiver.ts'
 import { expectPrinted } from '../support/recipes/example.ts'
 import { readPage } from '../support/recipes/page.ts'
-import { addBudget } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget } from '../support/rollout/batch-pods.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { place } from '../support/rollout/placed-pods.ts'
 import { commandsFor } from '../support/rollout/run-commands.ts'
@@ -16,7 +16,7 @@ describeRollout('the example for Slack', { judgesItself: true }, (bed) => {
   it.each(['run', 'a shared worker'])('sends one message about a failure, with %s', async (way) => {
     await bed.startCluster({ control: 0, workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
     const slack = await startReceiver()
     onTestFinished(() => slack.close())
     const exports = shell.replace(/https:\S+/, slack.url).matchAll(/^export (\w+)=(.*)$/gm)

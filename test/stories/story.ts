@@ -278,9 +278,10 @@ export interface LifeEvent {
     | 'lock is taken'
     // The next request to stop the machine `on` never reaches its provider.
     | 'stop is lost'
-    // The app, or the fault of the change, does not exist before this event.
+    // The app, the fault of the change, or the app's PDB does not exist before this event.
     | 'create'
     | 'change turns bad'
+    | 'add budget'
     | 'delete'
     | 'delete pods'
     | 'cordon'

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { addBudget, runWorkload } from '../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../support/rollout/batch-pods.ts'
 import { CommandBed } from '../support/rollout/command.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { workflowBundle } from '../support/temporal/bundle.ts'
@@ -15,7 +15,7 @@ describeRollout('the log of a worker', {}, (bed) => {
   it('contains one line for each step of each node, with the reason of a failure', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-2' })
-    await addBudget(bed.kube.api, 'web', 1)
+    await addStuckBudget(bed.kube.api, 'web', 1)
     const access = { kubeconfigs: [tmpdir()], urls: [bed.cluster.access.url] }
     const worker = commands.start(['worker', '--task-queue', bed.taskQueue, '--namespace', bed.namespace], {
       TEMPORAL_ADDRESS: bed.address,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { addBudget, evictions, PODS } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, PODS } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { allowDrain, cordonedNodes, drainSpec, startTwoPools, withEmptyDir } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
@@ -17,7 +17,7 @@ describeRollout('the scenes of drains and moves', { judgesItself: true }, (bed) 
     await bed.startCluster({ workers: 3 })
     await place(bed, 'web', { on: ['w-1'], startMs: 0, spec: withEmptyDir('/data') })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-2'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
     await allowDrain(bed)
     await record.startWorker()
 
@@ -95,7 +95,7 @@ describeRollout('the scenes of drains and moves', { judgesItself: true }, (bed) 
   it('the state folder of a command that is killed in its drain', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
     const kubeconfig = await bed.kube.kubeconfigFile('admin', bed.kube.url, { context: 'prod' })
     const [computer, start] = [await record.computer({}), await bed.kube.audit.mark()]
 

@@ -3,7 +3,7 @@ import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { NoticeBed, VM } from '../../support/notices/notice-bed.ts'
 import { GPU } from '../../support/offers.ts'
-import { addBudget, BUDGETS, evictions, PODS, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addBudget, addStuckBudget, BUDGETS, evictions, PODS, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { installDriver } from '../../support/rollout/own-driver.ts'
 import { allowStartFirst } from '../../support/rollout/start-first-role.ts'
@@ -76,7 +76,7 @@ describeRollout('the scenes of each strategy and job', {}, (bed) => {
   it.each(['reimage', 'replace', 'replace without surge'] as const)('%s', async (way) => {
     const pool = await startOldPool(bed, way, 3)
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 3 })
-    await addBudget(bed.kube.api, 'web', 3)
+    await addStuckBudget(bed.kube.api, 'web', 3)
     await record.startWorker()
     const since = await bed.kube.audit.mark()
 

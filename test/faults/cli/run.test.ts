@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { isAlive } from '../../../src/local/processes.ts'
-import { addBudget } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget } from '../../support/rollout/batch-pods.ts'
 import { CommandBed } from '../../support/rollout/command.ts'
 import { localServerPid, stopLocalServer, temporalCli } from '../../support/rollout/local-commands.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
@@ -96,7 +96,7 @@ describe('noderoll run, interrupted while a machine is off', () => {
 
   it('shows the plan on the terminal if stdout goes to a file, and says why --strict starts nothing', async () => {
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
 
     const screen = commands.screenInto('run.log', [...RUN, '--strict'])
 

@@ -10,7 +10,7 @@ import {
   patchNode,
   stopMachine,
 } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { atLookOfAct } from '../../support/rollout/drain-story.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
@@ -140,7 +140,7 @@ describeRollout('a rollout that fails before it stops the next machine', { keeps
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'free', { on: {}, preferred: 'w-1' })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const [free] = await podsOf(bed.kube.api, 'free')
     const before = await found(bed)
     await bed.startWorker()
@@ -189,7 +189,7 @@ describeRollout('a rollout that fails before it stops the next machine', { keeps
     await bed.startCluster({ workers: 3 })
     await stopMachine(bed, 'w-3')
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     await bed.startWorker()
 
     const end = await bed.roll({ ...TO_LARGE, startStopped: false, drain: { timeout: '5s' } })
@@ -211,7 +211,7 @@ describeRollout('a rollout that fails before it stops the next machine', { keeps
   it('CKS-22, CKS-25 can be started again: the new rollout rolls the remaining nodes and clears lastError', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-2' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     await bed.startWorker()
     const first = await bed.roll({ ...TO_LARGE, drain: { timeout: '2s' } })
     await bed.kube.api.ok('DELETE', '/apis/policy/v1/namespaces/default/poddisruptionbudgets/held')

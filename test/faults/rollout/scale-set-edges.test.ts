@@ -3,7 +3,7 @@ import { pauseSignal, resumeSignal } from '../../../src/api/messages.ts'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -25,7 +25,7 @@ describeRollout('a replacement under difficult conditions', { keepsWorker: true 
     await azure.startScaleSets({ workers: { capacity: 5 } })
     const [first = ''] = azure.nodeNames()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()
 

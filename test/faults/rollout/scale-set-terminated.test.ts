@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addBudget, addStuckBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -46,7 +46,7 @@ describeRollout('a rollout after a terminated replacement', {}, (bed) => {
     await azure.startScaleSets()
     const [first = ''] = azure.nodeNames()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     const worker = await bed.startWorkerProcess()
     const handle = await bed.start(azure.spec(WORKER))

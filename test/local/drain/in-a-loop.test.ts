@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
@@ -30,7 +30,7 @@ describeRollout('noderoll drain in a runbook', {}, (bed) => {
     async () => {
       await bed.startCluster({ workers: 6 })
       await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-      await addBudget(bed.kube.api, 'db', 1)
+      await addStuckBudget(bed.kube.api, 'db', 1)
       const [here, there] = [await drainShell(bed), await drainShell(bed)]
       const first = here.start(`drain w-1 ${AT_ONCE}`)
       await waitUntil(async () => (await cordonedNodes(bed)).length > 0, { for: 'the first drain', ...SLOWLY })

@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest'
 import { networkVolume } from '../../support/operators/operator.ts'
 import { cordon } from '../../support/rollout/batch-nodes.ts'
-import { addBarePod, addBudget, evictions, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import {
+  addBarePod,
+  addBudget,
+  addStuckBudget,
+  evictions,
+  PODS,
+  podsOf,
+  runWorkload,
+} from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { AT_ONCE, cordonedNodes, drainShell, nodesOf, withEmptyDir } from '../../support/rollout/drain-shell.ts'
 import { followPods, place } from '../../support/rollout/placed-pods.ts'
@@ -76,7 +84,7 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
   it('--timeout gives up on a budget, and returns the node', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
     const shell = await drainShell(bed)
 
     const { code, text } = await shell.run(`drain w-1 --timeout=5s ${AT_ONCE}`)

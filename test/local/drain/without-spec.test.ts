@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { expectAsFound, found, patchNode } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import {
   AT_ONCE,
@@ -22,7 +22,7 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
   async function placeBlockedPod(): Promise<void> {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
   }
 
   async function startBlockedDrain(shell: DrainShell) {

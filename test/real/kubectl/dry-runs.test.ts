@@ -107,9 +107,9 @@ describeRollout('dry runs on a real API server', {}, (bed) => {
     expect(found(report)).toEqual([
       'evictionRefused operated maybe/maybe',
       'podNotRecreated classy yes/stops',
+      'podNotRecreated denied yes/stops',
       'podNotRecreated meshed yes/stops',
       'podNotRecreated unsafe yes/stops',
-      'podNotRecreated denied maybe/maybe',
     ])
     expect(report.findings.filter(({ subject }) => subject.includes('/db'))).toMatchObject([{ code: 'singleReplica' }])
     expect(checkText(report, false, [])).toContain('Dry runs: 7 new pods and 7 evictions.\n')
@@ -142,7 +142,7 @@ describeRollout('dry runs on a real API server', {}, (bed) => {
       .poll(inPlan, { timeout: 20_000 })
       .toEqual([
         'Deployment default/classy refused',
-        'Deployment default/denied warns',
+        'Deployment default/denied refused',
         'Deployment default/meshed refused',
         'Deployment default/unsafe refused',
       ])

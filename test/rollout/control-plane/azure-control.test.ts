@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { AzureBed, D4 } from '../../support/azure/azure-bed.ts'
 import { FaultProxy } from '../../support/proxy.ts'
 import { expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 
@@ -72,7 +72,7 @@ describeRollout('a rollout of Azure VMs in a cluster with etcd and PodDisruption
   it('CKS-26, CKS-16, K1 changes no VM and restores the node if a PodDisruptionBudget blocks every eviction', async () => {
     await azure.startCluster()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const pods = async () => (await podsOf(bed.kube.api, 'held')).map(({ metadata }) => metadata.uid)
     const [before, running] = [await found(bed), await pods()]
     const position = await bed.kube.audit.mark()

@@ -10,17 +10,22 @@ import { placeDatabase, REBOOT } from '../../support/rollout/tied-pods.ts'
 import { setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.ts'
 
 describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => {
-  /** Checks that the plan predicts the stop, and that the database survives it. Returns the remedies of both. */
-  async function untilBlocked(code: string, wait: RegExp): Promise<Record<'plan' | 'error', readonly Remedy[]>> {
+  /** Checks that the plan predicts the stop at this wait, or else the refusal, and that the database survives. */
+  async function untilBlocked(code: string, wait: RegExp | null): Promise<Record<'plan' | 'error', readonly Remedy[]>> {
     await placeDatabase(bed, 'w-1')
     const fewest = await fewestAvailable(bed, 'db')
     await bed.startWorker()
-    const failures = (await planOf(bed, bed.spec(REBOOT))).findings?.filter(({ fails }) => fails) ?? []
-    expect(failures).toMatchObject([{ code, fails: 'budget' }])
+    const { findings = [] } = await planOf(bed, bed.spec(REBOOT))
+    const failures = findings.filter(({ fails, level }) => fails ?? level === 'refusal')
+    expect(failures).toMatchObject([wait ? { code, fails: 'budget' } : { code, level: 'refusal' }])
     bed.expiresAt = wait
     const end = await bed.roll(REBOOT)
     bed.expiresAt = null
-    expect([outcomeOf(end), stopped(bed), fewest()], sayEnd(end)).toEqual(['DrainBlocked', [], 1])
+    expect([outcomeOf(end), stopped(bed), fewest()], sayEnd(end)).toEqual([
+      wait ? 'DrainBlocked' : 'SettingsRefused',
+      [],
+      1,
+    ])
     return { plan: failures[0]?.remedies ?? [], error: remediesOf(end) }
   }
 
@@ -68,10 +73,11 @@ describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => 
     const spec = { maxUnavailable: 0, selector: { matchLabels: { app: 'web' } } }
     await bed.kube.api.ok('POST', BUDGETS, { metadata: { name: 'web' }, spec })
 
-    const { plan, error } = await untilBlocked('budgetNeverAllows', /protected by budget/)
+    const { plan, error } = await untilBlocked('budgetNeverAllows', null)
 
+    const patch = plan.find(({ command }) => command)
     expect(JSON.stringify([plan, error])).not.toContain('replica')
-    expect(error).toContainEqual(plan[0])
-    await expectToHelp(plan[0])
+    expect(error).toEqual(plan)
+    await expectToHelp(patch)
   })
 })

@@ -1,5 +1,13 @@
 import { beforeEach, expect, it } from 'vitest'
-import { addBudget, BUDGETS, evictions, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import {
+  addBudget,
+  addStuckBudget,
+  BUDGETS,
+  evictions,
+  PODS,
+  podsOf,
+  runWorkload,
+} from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
@@ -64,7 +72,7 @@ describeRollout('pods that could keep a drain from ending', { keepsWorker: true 
 
   it('evicts a critical pod if an operator protects its own pod until then', async () => {
     await runWorkload(bed.kube.api, 'Deployment', 'engine', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'engine', 1)
+    await addStuckBudget(bed.kube.api, 'engine', 1)
     await runWorkload(bed.kube.api, 'Deployment', 'metrics', { on: 'w-1', priorityClass: 'system-cluster-critical' })
     const handle = await bed.start(bed.spec({ ...TO_LARGE, drain: { timeout: '30s' } }))
 

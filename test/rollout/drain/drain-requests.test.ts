@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { HEARTBEAT_SECONDS } from '../../../src/api/timing.ts'
 import { blackHole, pass } from '../../support/proxy.ts'
 import { behindProxy, expectAsFound, found, isCordoned, nodeWrites } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -62,7 +62,7 @@ describeRollout('a rollout that sends drain requests to the API server', { keeps
     await bed.startCluster({ workers: 2 })
     bed.cluster.cloud.machine('w-2').offering = 'large'
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const [pod] = await podsOf(bed.kube.api, 'held')
     const { proxy, kubernetes } = await behindProxy(bed)
     const position = await bed.kube.audit.mark()

@@ -3,8 +3,8 @@ import type { AuditRecord } from '../../support/kubernetes/audit.ts'
 import { expectAsFound, found, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.ts'
 import {
   addBarePod,
-  addBudget,
   addLateBarePod,
+  addStuckBudget,
   BUDGETS,
   evictions,
   PODS,
@@ -43,7 +43,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
   it('B15, CKS-16, CKS-26, K1 fails if a PodDisruptionBudget blocks every eviction, restores the node and changes nothing else', async () => {
     await bed.startCluster({ workers: 3 })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const [pod] = await podsOf(bed.kube.api, 'held')
     const before = await found(bed)
     const position = await bed.kube.audit.mark()
@@ -85,7 +85,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     await bed.startCluster({ workers: 3 })
     for (const node of ['w-1', 'w-2']) {
       await runWorkload(bed.kube.api, 'Deployment', `held-${node}`, { on: node })
-      await addBudget(bed.kube.api, `held-${node}`, 1)
+      await addStuckBudget(bed.kube.api, `held-${node}`, 1)
     }
     const before = await found(bed)
     const position = await bed.kube.audit.mark()
@@ -143,7 +143,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
   it('CKS-16 stops the machine of a drained node without waiting for the other nodes', async () => {
     await bed.startCluster({ workers: 3 })
     await runWorkload(bed.kube.api, 'Deployment', 'slow', { on: 'w-2' })
-    await addBudget(bed.kube.api, 'slow', 1)
+    await addStuckBudget(bed.kube.api, 'slow', 1)
     const [pod] = await podsOf(bed.kube.api, 'slow')
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
@@ -184,7 +184,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     await bed.startCluster({ workers: 3 })
     onlyW1OutOfDate(bed)
     await runWeb()
-    await addBudget(bed.kube.api, 'web', 1)
+    await addStuckBudget(bed.kube.api, 'web', 1)
     const [old] = await podsOf(bed.kube.api, 'web')
     const position = await bed.kube.audit.mark()
     await bed.startWorker()

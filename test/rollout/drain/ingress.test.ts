@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { addBalancedService, EXCLUDED, isExcluded } from '../../support/rollout/balanced-service.ts'
-import { addBudget } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
 import { allowStartFirst } from '../../support/rollout/start-first-role.ts'
@@ -62,7 +62,7 @@ describeRollout('an ingress with externalTrafficPolicy: Local', {}, (bed) => {
       await bed.startCluster({ workers: 2 })
       await place(bed, 'ingress', { on: ['w-1'], startMs: 0, spec: onlyOn('w-1') })
       await place(bed, 'web', { on: ['w-1'], startMs: 0 })
-      await addBudget(bed.kube.api, app, 1)
+      await addStuckBudget(bed.kube.api, app, 1)
 
       expect(await reboot({ timeout: '4s', loadBalancerSettle: '1s' })).toMatchObject({
         type: 'DrainBlocked',

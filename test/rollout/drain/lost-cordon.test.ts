@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { eventsOn, isCordoned, nodeWrites, patchNode } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, bindTo, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { atLookOfAct, goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -17,7 +17,7 @@ describeRollout('a rollout whose node is uncordoned by another client', { keepsW
     await bed.startCluster({ workers: 2 })
     onlyW1OutOfDate(bed)
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
     bed.breaksOnPurpose('newcomer', 'no node fits its next pod, and the spec does not check it')

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { progressQuery } from '../../../src/api/messages.ts'
 import { type DrainRequest, NoderollClient } from '../../../src/client/index.ts'
 import { expectAsFound, found } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { allowDrain, cordonedNodes, drainSpec, nodesOf, startTwoPools } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
@@ -17,7 +17,7 @@ describeRollout('a drain on a shared worker, with the roles of the chart', { jud
   async function startBlockedCluster(): Promise<{ spec: DrainRequest; untilBlocked: () => Promise<unknown> }> {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0 })
-    await addBudget(bed.kube.api, 'db', 1)
+    await addStuckBudget(bed.kube.api, 'db', 1)
     await allowDrain(bed)
     await bed.startWorker()
     const start = await bed.kube.audit.mark()
@@ -47,7 +47,7 @@ describeRollout('a drain on a shared worker, with the roles of the chart', { jud
     await allowDrain(bed)
     await bed.startWorker()
     const start = await bed.kube.audit.mark()
-    await Promise.all(['db', 'queue'].map((name) => addBudget(bed.kube.api, name, 1)))
+    await Promise.all(['db', 'queue'].map((name) => addStuckBudget(bed.kube.api, name, 1)))
 
     const drain = await bed.start(drainSpec(bed, { names: ['w-1', 'w-2'] }))
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
@@ -17,7 +17,7 @@ describeRollout('a cordoned node that an administrator uncordons during the roll
     await bed.startCluster({ workers: 2 })
     onlyW1OutOfDate(bed)
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     await cordon(bed, 'w-1')
   }
 

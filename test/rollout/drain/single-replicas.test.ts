@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.ts'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.ts'
 import { networkVolume } from '../../support/operators/operator.ts'
-import { addBudget, PODS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, PODS, podsOf } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
 import { allowStartFirst } from '../../support/rollout/start-first-role.ts'
@@ -42,7 +42,7 @@ describeRollout('the single replicas of a drain', {}, (bed) => {
   it('are named if a failed drain leaves them down', async () => {
     await start()
     for (const app of ['guarded', 'mail', 'moving']) await place(bed, app, { on: ['w-1'] })
-    await addBudget(bed.kube.api, 'guarded', 1)
+    await addStuckBudget(bed.kube.api, 'guarded', 1)
 
     const end = await bed.roll({ ...SPEC, drain: { timeout: '8s', startFirst: [{ matchLabels: { app: 'moving' } }] } })
 

@@ -84,7 +84,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     await bed.endOf(handle)
   })
 
-  it('CKS-16 warns of a budget that never allows an eviction if its pods run on nodes to be rolled', async () => {
+  it('CKS-16 refuses a budget that never allows an eviction if its pods run on nodes to be rolled', async () => {
     await bed.startCluster({ workers: 3 })
     for (const name of ['w-2', 'w-3']) {
       await runWorkload(bed.kube.api, 'Deployment', `only-on-${name}`, { on: name })
@@ -94,7 +94,6 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     bed.cluster.kubelets.script('w-3', { keepsSize: false })
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
-    bed.expiresAt = /^drain.*protected by budget/
     const spec = { pools: { worker: { offering: 'large' } } }
 
     const plan = await bed.endOf(await bed.startType('planRollout', bed.spec(spec)))
@@ -104,31 +103,27 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
       'Lower the budget, in Helm or Git if it is managed there (risk: all its pods may be down): ' +
       `kubectl patch pdb/only-on-w-2 -n default --type=merge -p '{"spec":{"minAvailable":0}}'. ` +
       'Or add {"namespace":"default","matchLabels":{"app":"only-on-w-2"}} to drain.skip (risk: these pods are down with their node)'
-    const warning =
+    const refusal =
       'noderoll cannot drain w-2: disruption budget default/only-on-w-2 never allows an eviction (needs 1 healthy of 1 pods, has 1). ' +
       remedy
     expect(withSentences((plan as unknown as { result: PlanReport }).result)).toMatchObject({
-      warnings: [warning],
-      predictedFailures: [{ kind: 'budget', why: warning }],
+      warnings: [],
+      refusals: [refusal],
+      predictedFailures: [],
       findings: expect.arrayContaining([
         {
-          level: 'warning',
+          level: 'refusal',
           code: 'budgetNeverAllows',
           subject: 'default/only-on-w-2',
           reason: expect.stringContaining('cannot drain w-2'),
           remedy,
           remedies: [expect.objectContaining({ kind: 'relax' }), expect.objectContaining({ kind: 'relax' })],
-          fails: 'budget',
         },
       ]),
     })
-    expect(end).toMatchObject({
-      kind: 'failed',
-      type: 'DrainBlocked',
-      result: { done: { names: ['w-1'] }, warnings: [warning] },
-    })
+    expect([end, bed.acts()]).toMatchObject([{ kind: 'failed', type: 'SettingsRefused' }, []])
     const lists = await bed.kube.audit.since(position, { resource: 'poddisruptionbudgets', user: 'noderoll' })
-    // Only the two plans and the check at the start list the whole cluster.
-    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(3)
+    // Only the plan and the check at the start list the whole cluster.
+    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(2)
   })
 })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Progress } from '../../../src/core/model/progress.ts'
 import { secondsOf } from '../../support/rollout/batch-history.ts'
 import { expectAsFound, found, isCordoned, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -65,7 +65,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
   it('CKS-19, K1 ends the drain and restores the node even if its worker is replaced meanwhile', async () => {
     await bed.startCluster({ workers: 1 })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const before = await found(bed)
     await bed.startWorker()
     const handle = await bed.start(
@@ -91,7 +91,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
   it('CKS-19, K1 ends a drain before drain.timeout if less time is left for the batch', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const before = await found(bed)
     const position = await bed.kube.audit.mark()
     bed.cluster.kubelets.script('w-2', { neverReady: true })

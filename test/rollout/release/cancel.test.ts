@@ -5,7 +5,7 @@ import { HEARTBEAT_HELD_SECONDS } from '../../../src/api/timing.ts'
 import type { Progress } from '../../../src/core/model/progress.ts'
 import { stepsOpenAt } from '../../support/rollout/batch-history.ts'
 import { expectAsFound, type Found, found, nodeWrites, untilReadiness } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -35,7 +35,7 @@ describeRollout('a rollout that is cancelled, paused or resumed', { keepsWorker:
    */
   async function startBlockedDrain(): Promise<{ handle: WorkflowHandle; before: Found; position: number }> {
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const before = await found(bed)
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
@@ -122,7 +122,7 @@ describeRollout('a rollout that is cancelled, paused or resumed', { keepsWorker:
         state: 'Running',
         leftCordoned: [],
         warnings: [
-          expect.stringContaining('budget default/held never allows an eviction'),
+          expect.stringContaining('budget default/held allows no eviction'),
           'noderoll returned these nodes to their previous state: w-1; evicted pods stay on their new nodes',
         ],
       },

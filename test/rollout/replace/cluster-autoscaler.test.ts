@@ -2,7 +2,7 @@ import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
-import { addBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, BUDGETS, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 import { beforeNth, DEPLOYMENTS } from '../../support/rollout/workloads.ts'
@@ -40,7 +40,7 @@ describeRollout('spares and cluster-autoscaler', { keepsWorker: true }, (bed) =>
   async function startBlockedDrain(timeout = '20s'): Promise<WorkflowHandle> {
     await start()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {} })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     const handle = await bed.start(azure.spec({ ...SPEC, drain: { timeout } }))
     await untilKept()
     return handle

@@ -3,7 +3,7 @@ import type { Progress } from '../../../src/core/model/progress.ts'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -93,7 +93,7 @@ describeRollout('the deletion of old scale set instances', { keepsWorker: true }
     await azure.startScaleSets({ workers: { capacity: 2 } }, { delays: { capacityLagMs: 2_000 } })
     const [first = ''] = azure.nodeNames()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()
     bed.beforeStep = async (activity) => {

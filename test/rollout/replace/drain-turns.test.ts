@@ -5,7 +5,7 @@ import type { RolloutRequest } from '../../../src/spec/schema.ts'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, BUDGETS, podsOf } from '../../support/rollout/batch-pods.ts'
+import { addBudget, addStuckBudget, BUDGETS, podsOf } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
 import { runSlowDeployment, serving, setReady } from '../../support/rollout/workloads.ts'
@@ -68,7 +68,7 @@ describeRollout('replacements whose drains must take turns', { keepsWorker: true
   it('VMSS-14 takes turns for a budget even if the spec ignores workloads', async () => {
     await azure.startScaleSets({ workers: { capacity: 2 } })
     await runSlowDeployment(bed.kube.api, 'web', { on: {}, replicas: 2, apart: true })
-    await addBudget(bed.kube.api, 'web', 2)
+    await addStuckBudget(bed.kube.api, 'web', 2)
     useNewImage(azure)
     await bed.startWorker()
     const handle = await bed.start(

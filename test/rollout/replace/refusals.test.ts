@@ -3,7 +3,7 @@ import { cancelSignal } from '../../../src/api/messages.ts'
 import { useNewImage } from '../../support/azure/new-image.ts'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.ts'
 import { isCordoned } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.ts'
 
@@ -101,7 +101,7 @@ describeRollout('a replacement that cannot continue', { keepsWorker: true }, (be
     await azure.startScaleSets()
     const [first = ''] = azure.nodeNames()
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()
 

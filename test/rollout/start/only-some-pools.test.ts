@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { ClusterStatus, PlanReport } from '../../../src/api/activities.ts'
 import type { RolloutRequest } from '../../../src/spec/schema.ts'
 import { isCordoned, patchNode } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksLeft } from '../../support/rollout/releases.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
@@ -132,7 +132,7 @@ describeRollout('a rollout of selected pools', { keepsWorker: true }, (bed) => {
   it('CKS-06 appears in clusterStatus as working on a node while it drains that node', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'web', 1)
+    await addStuckBudget(bed.kube.api, 'web', 1)
     await bed.startWorker()
     const rollout = await bed.start(bed.spec({ pools: { worker: { offering: 'large' } } }))
     const isDraining = async () => isCordoned(await bed.node('w-1'))

@@ -8,7 +8,7 @@ import {
   openTooEarly,
   patchNode,
 } from '../../support/rollout/batch-nodes.ts'
-import { addBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
+import { addStuckBudget, evictions, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { marksOf, type Node } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -102,7 +102,7 @@ describeRollout('a Node that is replaced or changed during its rollout', { keeps
   it('B11 fails the rollout if it is deleted during its drain, and its machine is not stopped', async () => {
     await bed.startCluster({ workers: 2 })
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
-    await addBudget(bed.kube.api, 'held', 1)
+    await addStuckBudget(bed.kube.api, 'held', 1)
     bed.cluster.kubelets.script('w-1', { doesNotRegister: true })
     const position = await bed.kube.audit.mark()
     await bed.startWorker()

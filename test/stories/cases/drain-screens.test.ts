@@ -12,6 +12,7 @@ import { warningsOf } from '../../support/plan-sentences.ts'
 import { playDrains } from '../drain/case.ts'
 import { type Asked, commandOf, type DrainStory, MOVE, newPool } from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
+import { lateBudget } from './words.ts'
 
 const [COLUMNS, MOST_ROWS] = [80, 14]
 const WEB = { name: 'web', on: ['w-1', 'w-2', 'w-3', 'w-4'] }
@@ -28,7 +29,11 @@ const ENDS: [string, Asked, Omit<DrainStory, 'steps'>][] = [
   [
     'drain-blocked',
     W1,
-    { ...SHOP, apps: [WEB, { name: 'db', kind: 'StatefulSet', replicas: 2, pinnedTo: 'w-1', budget: true }] },
+    {
+      ...SHOP,
+      apps: [WEB, { name: 'db', kind: 'StatefulSet', replicas: 2, pinnedTo: 'w-1', budget: true }],
+      life: [lateBudget('db', 'w-1')],
+    },
   ],
   [
     'drain-cancel',

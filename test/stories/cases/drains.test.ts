@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { playDrains } from '../drain/case.ts'
 import { type Asked, type DrainStep, newPool } from '../drain/story.ts'
-import { ALL, saying } from './words.ts'
+import { ALL, lateBudget, saying } from './words.ts'
 
 const WEB = { name: 'web', on: ALL }
 const AGENT = { name: 'agent', kind: 'DaemonSet' } as const
@@ -259,7 +259,7 @@ describe('after a failure or a cancel', () => {
   it('keeps the emptied node, returns the other, and needs no accept', async () => {
     const [stop, again] = await playDrains({
       apps: [WEB, { name: 'db', kind: 'StatefulSet', replicas: 2, pinnedTo: 'w-2', budget: true }],
-      life: [{ what: 'delete', app: 'db', after: 'run 1 ends' }],
+      life: [lateBudget('db', 'w-1'), { what: 'delete', app: 'db', after: 'run 1 ends' }],
       steps: [BOTH, BOTH],
       hasNoControl: true,
     })

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { play } from '../case.ts'
+import { lateBudget } from './words.ts'
 
 it.each([
   ['CloudNativePG', undefined],
@@ -43,6 +44,7 @@ it('takes no database down for Longhorn while the budget of another pod blocks t
       { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1', volume: 'ReadWriteOnce' },
       { name: 'queue', kind: 'StatefulSet', pinnedTo: 'w-1', replicas: 2, budget: true },
     ],
+    life: [lateBudget('queue', 'w-1')],
     hasLonghorn: true,
   })
 

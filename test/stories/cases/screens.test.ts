@@ -10,6 +10,7 @@ import { DNS } from '../draw-test-pod.ts'
 import { Player } from '../player.ts'
 import { PATCHED } from '../sizes.ts'
 import type { End, Story } from '../story.ts'
+import { lateBudget } from './words.ts'
 
 const [COLUMNS, ROWS, USUAL_STOP] = [80, 24, 12]
 const WEB = { name: 'web', on: ['w-1', 'w-2', 'w-3', 'w-4'] }
@@ -30,7 +31,11 @@ const ENDS: [string, Story][] = [
   ['cancel', { ...SHOP, life: [{ what: 'cancel', after: 'w-3 is cordoned' }] }],
   [
     'blocked-drain',
-    { ...SHOP, apps: [WEB, { ...DB, replicas: 2, on: undefined, volume: undefined, pinnedTo: 'w-3', budget: true }] },
+    {
+      ...SHOP,
+      apps: [WEB, { ...DB, replicas: 2, on: undefined, volume: undefined, pinnedTo: 'w-3', budget: true }],
+      life: [lateBudget('db', 'w-1')],
+    },
   ],
   ['crash', { ...SHOP, bad: CRASH }],
   ['crash-still-down', { ...SHOP, apps: [WEB, { ...DB, pinnedTo: 'w-2' }], bad: CRASH }],

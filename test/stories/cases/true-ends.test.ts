@@ -8,6 +8,7 @@ import { play } from '../case.ts'
 import { Player } from '../player.ts'
 import { PATCHED } from '../sizes.ts'
 import type { App, End, LifeEvent, Story } from '../story.ts'
+import { lateBudget } from './words.ts'
 
 const WEB: App = { name: 'web', replicas: 6, budget: true }
 const player = new Player()
@@ -94,6 +95,7 @@ describe('a retry after a crash', () => {
     const [crash] = await playAll(MIXED)
     const [blocked] = await playAll({
       apps: [{ name: 'db', kind: 'StatefulSet', replicas: 2, pinnedTo: 'w-1', budget: true }],
+      life: [lateBudget('db', 'w-1')],
       hasNoControl: true,
     })
     const strict = ['noderoll', 'run', '--strict', '--require-all']

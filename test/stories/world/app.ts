@@ -79,9 +79,15 @@ export class RunningApp {
     const spec = { selector, template, strategy, ...(kind !== 'DaemonSet' && { replicas }) }
     await api.call('POST', this.#path, { metadata: { name, annotations: given.annotations }, spec })
     if (given.isBalanced || given.balancer) await this.#createService()
-    const limit = given.budget ? { maxUnavailable: 1 } : given.minAvailable && { minAvailable: given.minAvailable }
     if (given.denied) this.#denyPods()
-    if (limit) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, ...limit } })
+    if (!this.#world.story.life?.some(({ what, app }) => what === 'add budget' && app === name)) await this.addBudget()
+  }
+
+  async addBudget(): Promise<void> {
+    const { name, budget, minAvailable } = this.given
+    const limit = budget ? { maxUnavailable: 1 } : minAvailable && { minAvailable }
+    const selector = { matchLabels: { app: name } }
+    if (limit) await this.#world.api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, ...limit } })
   }
 
   async #createService(): Promise<void> {

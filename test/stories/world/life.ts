@@ -60,6 +60,8 @@ async function happen(event: LifeEvent, world: World, controls: Controls): Promi
   switch (what) {
     case 'create':
       return app.create(event.symptom)
+    case 'add budget':
+      return app.addBudget()
     case 'delete':
       return app.delete()
     case 'delete pods':

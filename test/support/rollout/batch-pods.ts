@@ -133,6 +133,23 @@ export async function addBudget(
   })
 }
 
+/**
+ * Creates a budget that allows no eviction, because it waits for a further pod that fails to start. noderoll expects
+ * that drain to fail, but begins it. It would refuse a budget that can never allow an eviction.
+ */
+export async function addStuckBudget(api: KubeApi, app: string, minAvailable: number): Promise<void> {
+  const name = `peer-of-${app}`
+  const spec = { nodeSelector: { pool: 'none' }, containers: [{ name: 'main', image: 'missing' }] }
+  await api.ok('POST', PODS, { metadata: { name, labels: { app: name } }, spec })
+  const state = { waiting: { reason: 'ImagePullBackOff' } }
+  const container = { name: 'main', image: 'missing', imageID: '', ready: false, restartCount: 0, state }
+  await api.ok('PATCH', `${PODS}/${name}/status`, { status: { containerStatuses: [container] } })
+  const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: [app, name] }] }
+  await api.ok('POST', BUDGETS, { metadata: { name: app }, spec: { minAvailable, selector } })
+  const isCounted = async () => (await api.ok('GET', `${BUDGETS}/${app}`)).status?.currentHealthy === minAvailable
+  await waitUntil(isCounted, { for: `the count of budget ${app}` })
+}
+
 export async function podsOf(api: KubeApi, app: string): Promise<KubeObject[]> {
   return api.list(`${PODS}?labelSelector=app%3D${app}`)
 }

@@ -21,6 +21,7 @@ const tied = new Set([POD.uid, TWIN.uid])
 const on = (...pods: PodRecord[]) => ({ pods: [{ node: 'w-1', pods }] })
 const COUNTS_ALL = { ...SHORT, minAvailable: 1 }
 const beside = (other: PodRecord) => ({ all: new ListedPods([POD, other]) })
+const OTHER = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'canary' }
 const OPERATOR = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg' }
 const OWNED = { ...HOPELESS, owner: OPERATOR }
 const NO_LIMIT = { ...FINE, expectedPods: 0, desiredHealthy: 0, disruptionsAllowed: 0, hasNoLimit: true } as const
@@ -45,6 +46,7 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
   ['counts a replaced pod on a dead node', [COUNTS_ALL], beside({ ...SICK, terminating: true }), 1, [NEVER]],
   ['counts a pod that has failed', [COUNTS_ALL], beside({ ...SICK, phase: 'Failed' }), 1, [NEVER]],
   ['counts a pod that is starting', [COUNTS_ALL], beside(SICK), 0, []],
+  ['counts a starting pod of another workload', [COUNTS_ALL], beside({ ...SICK, controller: OTHER }), 0, []],
   ['can lose only its crashing pod', [SHORT], { ...on(CRASHING), unready: [CRASHING] }, 0, []],
   ['has no Ready pod', [DEAD], on(SICK), 1, [expect.stringContaining('AlwaysAllow')]],
   ['has no Ready pod, and allows their evictions', [{ ...DEAD, allowsUnhealthy: true }], on(SICK), 0, []],
