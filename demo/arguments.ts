@@ -45,7 +45,7 @@ Without options, the demo resizes six simulated worker nodes from small to large
             home            42 workloads on four worker nodes: single replicas, volumes,
                             operators, and two blockers. The resize takes some minutes
   --two-clusters            with --keep: start the clusters staging and prod
-  --fail drain              a disruption budget never allows an eviction
+  --fail drain              a disruption budget waits for a pod that gets no node
          start              a machine does not start any more
          capacity           the cloud has no room for the new size
          canary             the first node fails in its soak, and is rolled back

@@ -86,10 +86,7 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
     if (fail === 'app') await addBadApp(client)
   }
   await (size.job === 'move' ? onOldPool(client, startWorkloads) : startWorkloads())
-  if (fail === 'drain') {
-    const never = { spec: { maxUnavailable: 0 } }
-    await client.ok('PATCH', '/apis/policy/v1/namespaces/shop/poddisruptionbudgets/web', never)
-  }
+  if (fail === 'drain') await blockDrains(client)
   return {
     kubeconfigFile: api.kubeconfigFile,
     kubernetes: api.access,
@@ -118,6 +115,18 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
     },
     stop: () => cleanup.run(),
   }
+}
+
+/** The budget of shop/web also counts a pod that gets no node. noderoll would refuse one that can never allow a drain. */
+async function blockDrains(api: KubeApi): Promise<void> {
+  const minAvailable = (await api.list(PODS)).filter(({ metadata }) => metadata.labels?.app === 'web').length
+  await api.ok('POST', PODS, {
+    metadata: { name: 'web-canary', labels: { app: 'web-canary' } },
+    spec: { nodeSelector: { pool: 'canary' }, containers: [{ name: 'web', image: 'web' }] },
+  })
+  const matchExpressions = [{ key: 'app', operator: 'In', values: ['web', 'web-canary'] }]
+  const spec = { maxUnavailable: null, minAvailable, selector: { matchLabels: null, matchExpressions } }
+  await api.ok('PATCH', '/apis/policy/v1/namespaces/shop/poddisruptionbudgets/web', { spec })
 }
 
 /** Waits until all pods are ready. Otherwise, disruption budgets would block the first evictions of the demo. */

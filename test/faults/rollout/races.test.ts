@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { MARK_KEYS } from '../../../src/core/marks/marks.ts'
 import { type ProxiedRequest, pass } from '../../support/proxy.ts'
+import { addStuckBudget } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { CLUSTER, marksOf, type RolloutBed } from '../../support/rollout/rollout-bed.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -55,7 +56,6 @@ describeRollout('concurrent workers and rollouts', { proxy: true }, (bed) => {
   }, async () => {
     await bed.startCluster({ workers: 1, delays: { stopMs: 3_000 } })
     const frozen = await bed.startWorkerProcess()
-    await bed.kube.api.ok('POST', '/apis/policy/v1/namespaces/default/poddisruptionbudgets', budget())
     await blockedPod(bed, 'w-1')
     const first = await bed.start(bed.spec({ pools: LARGE, drain: { timeout: '20s', barePods: 'evict' } }))
     await waitUntil(async () => (await bed.node('w-1')).spec.unschedulable, { for: 'the cordon' })
@@ -70,7 +70,7 @@ describeRollout('concurrent workers and rollouts', { proxy: true }, (bed) => {
     await first.signal('cancel', { now: true })
     await held.hit
     await first.terminate('terminated by the test')
-    await bed.kube.api.ok('DELETE', '/apis/policy/v1/namespaces/default/poddisruptionbudgets/never')
+    await bed.kube.api.ok('DELETE', '/apis/policy/v1/namespaces/default/poddisruptionbudgets/web')
     await bed.reachThrough(null)
     await bed.startWorker()
 
@@ -171,15 +171,6 @@ describeRollout('concurrent workers and rollouts', { proxy: true }, (bed) => {
   })
 })
 
-function budget() {
-  return {
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
-    metadata: { name: 'never' },
-    spec: { minAvailable: 1, selector: { matchLabels: { app: 'web' } } },
-  }
-}
-
 async function blockedPod(bed: RolloutBed, nodeName: string): Promise<void> {
   await bed.kube.api.ok('POST', '/api/v1/namespaces/default/pods', {
     apiVersion: 'v1',
@@ -187,12 +178,5 @@ async function blockedPod(bed: RolloutBed, nodeName: string): Promise<void> {
     metadata: { name: 'web', labels: { app: 'web' } },
     spec: { nodeName, terminationGracePeriodSeconds: 0, containers: [{ name: 'web', image: 'web' }] },
   })
-  await waitUntil(
-    async () => {
-      const found = await bed.kube.api.ok('GET', '/apis/policy/v1/namespaces/default/poddisruptionbudgets/never')
-      const { status } = found as unknown as { status?: { currentHealthy: number } }
-      return status?.currentHealthy === 1
-    },
-    { for: 'the budget to be counted' },
-  )
+  await addStuckBudget(bed.kube.api, 'web', 1)
 }

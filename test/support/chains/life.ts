@@ -70,7 +70,11 @@ export class Life {
     if (life.includes('strict budget')) {
       await ops.workload('Deployment', 'ledger', 1)
       await addBudget(ops.api, 'ledger', 1)
-      this.#obstacles.add({ types: ['DrainBlocked'], step: 'drain', reason: 'budget default/ledger' })
+      this.#obstacles.add({
+        types: ['SettingsRefused', 'DrainBlocked'],
+        step: 'drain',
+        reason: 'budget default/ledger',
+      })
     }
     if (life.includes('old crash loop')) {
       await ops.workload('Deployment', 'leaky', 1, { annotations: crashingAfter(400), untilReady: false })
@@ -110,8 +114,10 @@ export class Life {
     const obstacle = [...this.#obstacles].find(
       ({ types, reason }) => types.includes(outcomeOf(end)) && sayEnd(end).includes(reason),
     )
+    // The chains start no pod first, so they lower a budget that has caused a refusal.
+    const isRefused = outcomeOf(end) === 'SettingsRefused'
     const remedy = remediesOf(end).find(
-      ({ kind, command, spec }) => (command ?? spec) && !['wait', 'undo', 'accept'].includes(kind),
+      ({ kind, command, spec }) => (command ?? (spec && !isRefused)) && !['wait', 'undo', 'accept'].includes(kind),
     )
     if (obstacle === undefined || remedy === undefined) return null
     this.advised = await follow(this.#bed, remedy, this.advised)
