@@ -1,40 +1,75 @@
-import { type Finding, failingAt } from '../findings/finding.ts'
+import { quorumRefusals } from '../cluster/quorum.ts'
+import { selectsItsHost } from '../drain/budget-obstacle.ts'
+import { isMovable, NO_ROLE } from '../drain/start-first.ts'
+import { type Finding, failingAt, withRemedies } from '../findings/finding.ts'
+import { type Remedy, risky } from '../findings/remedy.ts'
 import type { GoalFacts } from '../goals/goal.ts'
 import type { Member } from '../model/member.ts'
+import { asSpecSelector, type PodRecord, podName } from '../model/pods.ts'
 import { ListedPods } from '../workloads/pod-lookup.ts'
-import { blockingBudgets } from './blocking-budgets.ts'
-import { holdsDiskOfVm, movedPods, refusedPods } from './impact.ts'
+import { workloadOf } from '../workloads/workload.ts'
+import { type BlockedByBudget, blocking, forecastBudgets, overlapping } from './blocking-budgets.ts'
+import { holdsDiskOfVm, movedPods, refusedPods, roomsOf } from './impact.ts'
 import type { ImpactFacts } from './impact-facts.ts'
-import { noReturnFinding, notReturning } from './not-returning.ts'
+import { noReturnFinding, notReturning, withWayOut } from './not-returning.ts'
+import { whyRepelled } from './successor-room.ts'
+import type { DrainTrial } from './trial.ts'
 
-/** Refuses the drains that would fail at their node, or leave an application down without an end. */
-export function endlessHarms(facts: ImpactFacts): Finding[] {
-  const { pods, drains, policy, budgets } = facts
-  const all = new ListedPods(pods)
+type Ties = Pick<DrainTrial, 'tied' | 'guessed'>
+
+/** Refuses the drains that would fail at their node, or leave an application or etcd down without an end. */
+export function endlessHarms(facts: ImpactFacts, ties: Ties = { tied: [], guessed: new Set() }): Finding[] {
+  const { pods, nodes, drains, policy, drain } = facts
   const applications = { ...facts, pods: pods.filter((pod) => !holdsDiskOfVm(pod)) }
-  const gone = notReturning(applications, all)
-    .map((one) => noReturnFinding(one, facts))
+  const gone = notReturning(applications, new ListedPods(pods))
+    .map((one) => withWayOut(noReturnFinding(one, facts), one, facts))
     .filter(({ fails }) => fails)
-  const skippable = gone.map((one) => ({
-    ...one,
-    remedy: `${one.remedy}. If it may stay down, select it in workloads.skip`,
-  }))
+  const lasting = [...gone, ...(drain ? quorumRefusals(nodes, [...drains.keys()], drain) : [])]
   // With a quarantine, the user has asked to go on without such nodes.
-  if (policy.onBlocked === 'quarantine') return skippable.map(asRefusal)
-  const drained = [...drains.keys()].map((node) => ({ node, pods: all.on(node) }))
-  const blocks =
-    budgets.length < 2
-      ? []
-      : blockingBudgets({ pods: drained, moved: movedPods(facts, { tied: [] }), all }, budgets, policy)
-  return [
-    ...refusedPods(
-      drained.flatMap((one) => one.pods),
-      policy,
-      facts,
-    ),
-    ...skippable,
-    ...blocks.filter(({ code }) => code === 'overlappingBudgets'),
-  ].map(asRefusal)
+  if (policy.onBlocked === 'quarantine') return lasting.map(asRefusal)
+  const drained = pods.filter(({ nodeName }) => drains.has(nodeName ?? ''))
+  const blocks = endlessBlocks(facts, ties).map(({ finding }) => finding)
+  return [...refusedPods(drained, policy, facts), ...lasting, ...blocks].map(asRefusal)
+}
+
+/** Leaves out each block that a further node, a pod that recovers or ends, or an operator can lift during the drain. */
+export function endlessBlocks(facts: ImpactFacts, ties: Ties): { finding: Finding; pods: readonly PodRecord[] }[] {
+  const { budgets, policy, drains, obstacles } = facts
+  if (budgets.length === 0) return []
+  const isBound = (pod: PodRecord): boolean =>
+    !ties.guessed.has(pod.uid) && (selectsItsHost(pod) || pod.volumes?.some(({ isNodePath }) => isNodePath) === true)
+  const [all, rooms, tied] = [new ListedPods(facts.pods), roomsOf(facts), new Set(ties.tied.map(({ uid }) => uid))]
+  const guessed = new Set(ties.tied.flatMap((pod) => (isBound(pod) ? [] : pod.uid)))
+  const moved = movedPods(facts, { tied: ties.tied.filter(isBound) })
+  const pods = [...drains.keys()].map((node) => ({ node, pods: all.on(node).filter((pod) => !pod.runsToEnd) }))
+  const { blocked, overlaps } = forecastBudgets({ pods, all, moved, tied, guessed }, budgets, policy)
+  const whyNotFirst = (pod: PodRecord): string | string[] =>
+    isMovable(pod) && !tied.has(pod.uid)
+      ? (whyRepelled(pod, rooms, false) ?? obstacles.get(workloadOf(pod) ?? '') ?? [])
+      : 'cannot move'
+  const endless = blocked.flatMap((one) => {
+    const { code, remedies } = one.obstacle
+    if (!one.isCertain || policy.onBlocked === 'force' || ['budgetUnhealthy', 'primaryWithoutReplica'].includes(code))
+      return []
+    const ways = waysToStartFirst(one, one.pods.flatMap(whyNotFirst), moved.size > 0)
+    return { finding: withRemedies(blocking(one), [...ways, ...remedies]), pods: one.pods }
+  })
+  return [...endless, ...overlaps.map((one) => ({ finding: overlapping(one), pods: [] }))]
+}
+
+/** One further pod satisfies a budget that needs all its pods. */
+function waysToStartFirst({ budget }: BlockedByBudget, obstacles: readonly string[], autoMoves: boolean): Remedy[] {
+  const { namespace, selector, desiredHealthy, currentHealthy, syncFailure, hasNoLimit } = budget
+  const isShort = syncFailure !== undefined || hasNoLimit || desiredHealthy > currentHealthy
+  if (selector === null || isShort || obstacles.some((why) => why !== NO_ROLE)) return []
+  const first = `start the new pods of budget ${podName(budget)} first`
+  const grant = obstacles.length > 0 ? 'grant the role noderoll-start-first (deploy/start-first.yaml)' : ''
+  if (grant && currentHealthy === 1) return [{ kind: 'repair', text: `${first}: ${grant}` }]
+  const startFirst = [asSpecSelector(namespace, selector)]
+  const text = `${first}: ${grant && `${grant}, and `}add ${JSON.stringify(startFirst[0])} to drain.startFirst`
+  const way = { text, spec: { drain: { startFirst } } }
+  const risk = 'a list replaces auto, so other single replicas go down while they move'
+  return [autoMoves ? risky('relax', { ...way, risk }) : { kind: 'repair', ...way }]
 }
 
 function asRefusal({ fails: _, ...finding }: Finding): Finding {

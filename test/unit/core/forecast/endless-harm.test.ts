@@ -67,6 +67,7 @@ describe('a disruption budget', () => {
     ['needs its only pod, which starts first', ONE, { pods: [POD] }],
     ['needs its only pod, whose successor waits for a new node', ONE, { pods: [POD], tied: [POD] }],
     ['needs its only pod, of a StatefulSet', ONE, { pods: [ofSet(POD)] }, 'budgetNeverAllows'],
+    ['needs a pod that ends by itself', ONE, { pods: [{ ...ownedBy('batch/v1', 'Job')(POD), runsToEnd: true }] }],
     ['waits for a starting pod', SHORT, { pods: [POD, STARTING] }],
     ['waits for a crashing pod', { ...SHORT, currentHealthy: 0 }, { pods: [CRASHING, { ...POD, ready: false }] }],
     ['waits for a StatefulSet that still grows', { ...ALL, currentHealthy: 1 }, { pods: [POD, STARTING].map(ofSet) }],
