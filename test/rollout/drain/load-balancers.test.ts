@@ -1,8 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.ts'
 import { withSentences } from '../../support/plan-sentences.ts'
-import { provisionBalancer } from '../../support/rollout/balanced-service.ts'
+import { addBalancedService, provisionBalancer } from '../../support/rollout/balanced-service.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers'
@@ -33,6 +34,24 @@ describeRollout('drain.loadBalancerSettle', {}, (bed) => {
     expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
     expect(stoppedAtMs - excludedAtMs).toBeGreaterThan(2_000)
     expect(await isExcluded()).toBe(false)
+  })
+
+  it('has no default on a node that another client keeps out of all load balancers', async () => {
+    const { api, audit } = bed.kube
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'ingress', { on: ['w-1', 'w-2'], startMs: 0 })
+    await addBalancedService(api, 'ingress', 'Local')
+    await provisionBalancer(api, 'ingress')
+    await api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { labels: { [EXCLUDED]: '' } } })
+    await bed.startWorker()
+    const [position, startedAtMs] = [await audit.mark(), Date.now()]
+
+    expect(
+      await bed.roll({ ...RESIZE, skipNodes: ['w-2'], drain: { timeout: '4m' }, batchTimeout: '10m' }),
+    ).toMatchObject({ kind: 'completed' })
+
+    const [eviction] = await audit.since(position, { subresource: 'eviction' })
+    expect(Number(eviction?.time) - startedAtMs).toBeLessThan(60_000)
   })
 
   it('the plan advises it only if a load balancer can use a drained node', async () => {
