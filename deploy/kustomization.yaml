@@ -1,4 +1,5 @@
 # Installs noderoll without Helm: kubectl apply -k deploy/
+# On Kubernetes 1.30 or newer, add start-first.yaml, so that noderoll can move single replicas.
 resources: [namespace.yaml, rbac.yaml, records.yaml, test-pod.yaml, worker.yaml]
 images:
   - name: noderoll

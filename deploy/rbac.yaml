@@ -180,8 +180,8 @@ rules:
     verbs: [delete]
 ---
 # Needed for `drain.startFirst`, which changes the labels of pods, and to stop the only writer of a volume before its
-# successor starts. RBAC cannot limit a patch to some fields, so this role also allows a change of a pod's image.
-# To grant it, apply start-first.yaml, or create RoleBindings in single namespaces.
+# successor starts. RBAC cannot limit a patch to some fields, so this role alone also allows a change of a pod's image.
+# start-first.yaml grants it, together with an admission policy that forbids such a change.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

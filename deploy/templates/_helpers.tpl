@@ -31,6 +31,19 @@
 {{- printf "\n    name: %s\n    namespace: %s\n" (include "noderoll.serviceAccount" .) .Release.Namespace }}
 {{- end }}
 
+{{- /*
+Whether the workers may patch pods: limited, unlimited or off. Without a cluster, `helm template` assumes a new version
+but knows no kinds. So `auto` checks the kind, and `true` prefers a policy that may fail to a missing one.
+*/}}
+{{- define "noderoll.podPatches" }}
+{{- $wanted := and .Values.rbac .Values.startFirst | toString }}
+{{- $hasPolicies := .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
+{{- if eq $wanted "true" }}{{ semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version | ternary "unlimited" "limited" }}
+{{- else if and (eq $wanted "auto") $hasPolicies }}limited
+{{- else }}off
+{{- end }}
+{{- end }}
+
 {{- /* The name of a Secret may have dots and 253 characters. The name of a volume may not. */}}
 {{- define "noderoll.secretVolume" }}
 {{- if regexMatch "^[a-z][-a-z0-9]{0,62}$" . }}{{ . }}{{ else }}secret-{{ sha256sum . | trunc 12 }}{{ end }}

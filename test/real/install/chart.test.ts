@@ -17,8 +17,8 @@ beforeAll(async () => {
   helm = await ensureHelm()
 }, 1_200_000)
 
-function render(values: object) {
-  const args = ['template', DEPLOY, '--namespace', 'ops', '--values', '-']
+function render(values: object, ...options: string[]) {
+  const args = ['template', DEPLOY, '--namespace', 'ops', '--values', '-', ...options]
   const text = execFileSync(helm, args, { input: stringify(values), encoding: 'utf8', stdio: 'pipe' })
   const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? [])
   const { metadata, spec: pod } = objects.find(({ kind }) => kind === 'Deployment').spec.template
@@ -33,6 +33,7 @@ function render(values: object) {
     accounts: objects.filter(({ kind }) => kind === 'ServiceAccount').map((account) => account.metadata),
     gateRules: objects.find(({ kind, metadata }) => kind === 'ClusterRole' && metadata.name === 'noderoll-gates')
       ?.rules,
+    startFirst: objects.filter(({ metadata }) => metadata.name.startsWith('noderoll-start-first-')),
     subjects: [
       ...new Set(objects.flatMap(({ subjects = [] }) => subjects).map((one) => `${one.namespace}/${one.name}`)),
     ],
@@ -113,6 +114,34 @@ it.each<[string, object, object]>([
   expect(render(values)).toMatchObject(expected)
 })
 
+const LIMITED = ['ClusterRoleBinding', 'ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding']
+// Argo CD passes the version and the kinds of its cluster.
+const NEW = ['--kube-version=1.30.0-eks-1', '--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy']
+const OLD = ['--kube-version=1.29.4']
+
+it.each<[string, object, string[], string[]]>([
+  ['the default', {}, NEW, LIMITED],
+  ['the default on a cluster without policies', {}, OLD, []],
+  ['the default on an unknown cluster', {}, [], []],
+  ['startFirst: true', { startFirst: true }, NEW, LIMITED],
+  ['startFirst: true on a cluster without policies', { startFirst: true }, OLD, ['ClusterRoleBinding']],
+  ['startFirst: true on an unknown cluster', { startFirst: true }, [], LIMITED],
+  ['startFirst: false', { startFirst: false }, NEW, []],
+  ['the values of a chart without startFirst', { startFirst: null }, NEW, []],
+  ['rbac: false', { rbac: false, startFirst: true }, NEW, []],
+])('the permission to patch pods, with %s', (_, values, cluster, kinds) => {
+  expect(render(values, ...cluster).startFirst.map(({ kind }) => kind)).toEqual(kinds)
+})
+
+it('the policy for pods applies to the account that the chart binds', () => {
+  const [binding, policy] = render({ serviceAccount: { create: false, name: 'mine' } }, ...NEW).startFirst
+
+  expect(binding.subjects).toEqual([{ kind: 'ServiceAccount', name: 'mine', namespace: 'ops' }])
+  expect(policy.spec.matchConditions).toMatchObject([
+    { expression: "request.userInfo.username == 'system:serviceaccount:ops:mine'" },
+  ])
+})
+
 it.each(['secrets', 'secrets.', '*', '*.longhorn.io'])('the chart refuses to grant %s for gates', (resource) => {
   expect(() => render({ access: { gateResources: [resource] } })).toThrow(/gateResources/)
 })
@@ -138,6 +167,7 @@ it('the values in the manual give the workers their keys, programs and a folder 
 
 it.each([
   [{ access: { file: ['/srv'] } }, /'file' not allowed/],
+  [{ startFirst: 'always' }, /startFirst/],
   [{ activitySlots: 5001 }, /activitySlots/],
   [{ image: { tag: 1 } }, /put quotes around the tag/],
 ])('the chart refuses %j', (values, message) => {

@@ -105,14 +105,6 @@ it('the version is the same in the package, the chart and the kustomization', as
   expect([chart.version, chart.appVersion, images[0].newTag]).toEqual([version, version, version])
 })
 
-it('the chart binds the role noderoll-start-first only on request', async () => {
-  const binding = /name: noderoll-start-first\nsubjects:\n.*\n.*\n +namespace: ops\n/
-  const render = (...values: string[]) => helm('template', DEPLOY, '--namespace', 'ops', ...values)
-
-  expect(await render()).not.toMatch(binding)
-  expect(await render('--set', 'startFirst=true')).toMatch(binding)
-})
-
 it('deploy/worker.yaml equals the output of the chart; if not, run: node scripts/programs/helm.mjs --write', async () => {
   await helm('lint', '--strict', DEPLOY)
   expect(await readFile(join(DEPLOY, 'worker.yaml'), 'utf8')).toBe(await renderedWorker())

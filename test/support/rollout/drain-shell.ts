@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, onTestFinished } from 'vitest'
-import { parse } from 'yaml'
+import { parseAllDocuments } from 'yaml'
 import type { DrainRequest } from '../../../src/spec/schema.ts'
 import { freePort } from '../run/ports.ts'
 import { workflowBundle } from '../temporal/bundle.ts'
@@ -50,9 +50,12 @@ export async function drainShell({ kube }: RolloutBed, kubeconfig?: string): Pro
   }
 }
 
-/** Applies deploy/start-first.yaml for the worker of the tests, until the test ends. */
+/** Applies the role binding of deploy/start-first.yaml for the worker of the tests, until the test ends. */
 export async function allowDrain({ kube }: RolloutBed): Promise<void> {
-  const binding = parse(await readFile(new URL('../../../deploy/start-first.yaml', import.meta.url), 'utf8'))
+  const objects = parseAllDocuments(
+    await readFile(new URL('../../../deploy/start-first.yaml', import.meta.url), 'utf8'),
+  )
+  const binding = objects.map((one) => one.toJS()).find(({ kind }) => kind === 'ClusterRoleBinding')
   const { apiGroup } = binding.roleRef
   const path = `/apis/${apiGroup}/v1/clusterrolebindings`
   await kube.api.ok('POST', path, { ...binding, subjects: [{ apiGroup, kind: 'User', name: 'noderoll' }] })
