@@ -1,4 +1,5 @@
 import { type BudgetObstacle, budgetObstacle } from '../drain/budget-obstacle.ts'
+import { replicaSetOf } from '../drain/detached.ts'
 import {
   selectsPod as isUnderBudget,
   type NodePods,
@@ -38,6 +39,8 @@ export interface PodsToDrain {
 export interface BlockedByBudget {
   readonly budget: BudgetRecord
   readonly nodes: readonly string[]
+  /** Its pods that the drains must evict. */
+  readonly pods: readonly PodRecord[]
   readonly obstacle: BudgetObstacle
   readonly isCertain: boolean
 }
@@ -85,8 +88,12 @@ export function forecastBudgets(
   const broken = unready.filter((pod) => staysUnready(pod, policy))
   const blocksOf = ({ budget, users }: Protection): BlockedByBudget[] => {
     if (users.length === 0) return []
-    const counted = all ? withoutReplaced({ budget, users }, all) : budget
+    const counted = all ? withoutReplaced(budget, all) : budget
     const own = missedBy(counted, broken)
+    const pods = users.flatMap((one) => one.pods)
+    // A StatefulSet creates its next pod only once the last one is Ready. Kubernetes does not expect that pod yet.
+    const isStarting = counted.expectedPods - counted.currentHealthy > own.length
+    const mayGrow = isStarting && typeof budget.minAvailable === 'number' && !pods.every(replicaSetOf)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const staying = pods.filter(({ ready, uid }) => ready && tied?.has(uid))
       const obstacleWith = (pods: readonly PodRecord[], { length }: readonly PodRecord[]): BudgetObstacle | null =>
@@ -94,14 +101,14 @@ export function forecastBudgets(
       const obstacle = obstacleWith(pods, staying)
       const started = pods.filter((pod) => pod.ready || pod.hasFailed || staysUnready(pod, policy))
       const sure = staying.filter(({ uid }) => !guessed?.has(uid))
-      const isCertain = started.length > 0 && !maySyncAgain(budget) && obstacleWith(started, sure) !== null
+      const isCertain = started.length > 0 && !maySyncAgain(budget) && !mayGrow && obstacleWith(started, sure) !== null
       return obstacle === null ? [] : [{ node, count: staying.length, obstacle, isCertain }]
     })
     // The remedy for the node with the most tied pods also works for the others.
     const [worst] = [...blocked].sort((a, b) => b.count - a.count)
     if (worst === undefined) return []
     const nodes = blocked.map(({ node }) => node)
-    return [{ budget, nodes, obstacle: worst.obstacle, isCertain: blocked.some(({ isCertain }) => isCertain) }]
+    return [{ budget, nodes, pods, obstacle: worst.obstacle, isCertain: blocked.some(({ isCertain }) => isCertain) }]
   }
   const known: Protection[] = []
   const lonePrimaries: BlockedByBudget[] = []
@@ -113,7 +120,7 @@ export function forecastBudgets(
     const own = users.flatMap((user) => user.pods)
     const operator = operatorOf(budget, [...own, ...[...byWorkload(own).keys()].flatMap((id) => siblings.of(id))])
     const lone = lonePrimaryObstacle(budget, own, siblings)
-    if (lone !== null) lonePrimaries.push({ budget, nodes: [users[0]?.node ?? ''], obstacle: lone, isCertain: true })
+    if (lone) lonePrimaries.push({ budget, nodes: [users[0]?.node ?? ''], pods: own, obstacle: lone, isCertain: true })
     else if (operator === null) known.push(one)
     else if (blocksOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
       operators.set(budget, operator)
@@ -121,7 +128,7 @@ export function forecastBudgets(
   return { blocked: [...known.flatMap(blocksOf), ...lonePrimaries], overlaps: overlapsIn(known), operators }
 }
 
-function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain }: BlockedByBudget): Finding {
+export function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain }: BlockedByBudget): Finding {
   const [name, what] = [podName(budget), isCertain ? 'cannot drain' : 'may be unable to drain']
   const reason = `noderoll ${what} ${sayNames(nodes)}: disruption budget ${name} ${why}`
   const finding = withRemedies(warning(code, name, reason), remedies)
@@ -129,10 +136,10 @@ function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain 
 }
 
 /** With a number in `minAvailable`, Kubernetes also expects the failed and terminating pods that have a successor. */
-function withoutReplaced({ budget, users }: Protection, all: PodLookup): BudgetRecord {
+function withoutReplaced(budget: BudgetRecord, all: PodLookup): BudgetRecord {
   if (typeof budget.minAvailable !== 'number' || budget.expectedPods <= budget.currentHealthy) return budget
-  const ids = [...byWorkload(users.flatMap(({ pods }) => pods)).keys()]
-  const living = ids.flatMap((id) => all.of(id)).filter((pod) => !pod.terminating && isUnderBudget(budget, pod))
+  const own = all.where((pod) => isUnderBudget(budget, pod))
+  const [ids, living] = [[...byWorkload(own).keys()], own.filter((pod) => !pod.terminating)]
   const hasNoOtherPods = living.filter(({ ready }) => ready).length === budget.currentHealthy
   const isKnown = hasNoOtherPods && ids.length > 0 && ids.every(isReplacedAtOnce)
   return isKnown ? { ...budget, expectedPods: Math.min(budget.expectedPods, living.length) } : budget
@@ -178,7 +185,7 @@ function overlapsIn(protects: readonly Protection[]): Overlap[] {
 }
 
 /** Names one pod for each set of budgets. */
-function overlapping({ budgets, pods: [pod] }: Overlap): Finding {
+export function overlapping({ budgets, pods: [pod] }: Overlap): Finding {
   const why = `pod ${podName(pod)} has several disruption budgets (${sayNames(budgets)}), which blocks every eviction`
   const remedy = 'Change their selectors, or delete all but the strictest'
   const reason = `noderoll cannot drain ${pod.nodeName}: ${why}`

@@ -4,10 +4,12 @@ import { candidatesAmong } from '../capacity/candidates.ts'
 import { autoscalerAmong } from '../capacity/shortage.ts'
 import { asWorking, mayBeTied, tiedPods } from '../drain/ties.ts'
 import { impact } from '../findings/effects.ts'
-import { type Finding, failingAt } from '../findings/finding.ts'
+import { type Finding, failingAt, withRemedies } from '../findings/finding.ts'
+import { risky } from '../findings/remedy.ts'
 import { withSummary } from '../findings/summaries.ts'
 import { groupPairs } from '../model/group-by.ts'
 import { type PodRecord, type PodVolume, podName } from '../model/pods.ts'
+import { isIgnored } from '../model/terms.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { withoutKind } from '../model/workload-state.ts'
 import { isWatched } from '../offer/offer-of-node.ts'
@@ -15,6 +17,7 @@ import { onlyOthersRun } from '../workloads/blame.ts'
 import { isServing, keepsFailing, timingOf } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { isAllowedOn } from '../workloads/room.ts'
+import { ignoring } from '../workloads/skip-remedies.ts'
 import { byWorkload, isOfOperator, isReplacedAtOnce, sayUnready } from '../workloads/workload.ts'
 import { endsWith, lostClaims, usesClaim, usesClaims } from './deleted-claims.ts'
 import { type ImpactFacts, isEvicted } from './impact-facts.ts'
@@ -58,13 +61,29 @@ export function sayNoReturn({ isCertain, why }: NoReturn): string {
   return `${isCertain ? 'will' : 'may'} not get an evicted pod back: ${why}`
 }
 
-export function noReturnFinding(found: NoReturn, { workloads }: ImpactFacts): Finding {
+export function noReturnFinding(found: NoReturn, { workloads, drain }: ImpactFacts): Finding {
   const { id, cause, pods, isCertain, remedy } = found
   const finding = { ...impact('podNotRecreated', id, `${id} ${sayNoReturn(found)}`, remedy), cause }
   // Each of these has a reason of its own, which its reader needs.
-  if (isCertain && pods.some((pod) => isWatched(pod, workloads))) return failingAt('placement', finding)
+  if (isCertain && !(cause === 'podsRefused' && isIgnored(id, drain)) && pods.some((pod) => isWatched(pod, workloads)))
+    return failingAt('placement', finding)
   return withSummary(finding, `${isCertain ? '' : 'perhaps '}down for good, because ${CAUSES[cause]}`, [
     withoutKind(id),
+  ])
+}
+
+/** A policy can deny a pod only because noderoll's login sends it, so the way past a dry run is one step. */
+export function withWayOut(finding: Finding, { id, cause, pods: [pod] }: NoReturn, { drain }: ImpactFacts): Finding {
+  if (cause !== 'podsRefused' || pod === undefined)
+    return { ...finding, remedy: `${finding.remedy}. If it may stay down, select it in workloads.skip` }
+  const when = 'if only your login is refused, or it may stay down'
+  const labels = Object.entries(pod.labels).filter(([key]) => !/(-hash|pod-name|pod-index)$/.test(key))
+  const skip = [{ namespace: pod.namespace, matchLabels: Object.fromEntries(labels) }]
+  const text = `${when}, add ${JSON.stringify(skip[0])} to workloads.skip`
+  const risk = 'all its pods can go at once, and stay down unnoticed'
+  return withRemedies(finding, [
+    { kind: 'repair', text: `fix the pod template of ${id}, or the policy or webhook that refuses it` },
+    drain ? ignoring([id], when) : risky('relax', { text, spec: { workloads: { skip } }, risk }),
   ])
 }
 
