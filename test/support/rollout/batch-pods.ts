@@ -141,9 +141,7 @@ export async function addStuckBudget(api: KubeApi, app: string, minAvailable: nu
   const name = `peer-of-${app}`
   const spec = { nodeSelector: { pool: 'none' }, containers: [{ name: 'main', image: 'missing' }] }
   await api.ok('POST', PODS, { metadata: { name, labels: { app: name } }, spec })
-  const state = { waiting: { reason: 'ImagePullBackOff' } }
-  const container = { name: 'main', image: 'missing', imageID: '', ready: false, restartCount: 0, state }
-  await api.ok('PATCH', `${PODS}/${name}/status`, { status: { containerStatuses: [container] } })
+  await api.ok('PATCH', `${PODS}/${name}/status`, { status: { reason: 'ImagePullBackOff' } })
   const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: [app, name] }] }
   await api.ok('POST', BUDGETS, { metadata: { name: app }, spec: { minAvailable, selector } })
   const isCounted = async () => (await api.ok('GET', `${BUDGETS}/${app}`)).status?.currentHealthy === minAvailable
