@@ -21,7 +21,7 @@ it('a reader of "Getting started" resizes the home cluster, and the plan has nam
   onTestFinished(() => watch.close())
   await bed.follow(page.blocks)
 
-  expect(await type('noderoll plan || echo "code $?"')).toMatch(/netshoot.*EXPECTED TO FAIL.*gitea.*code 3/s)
+  expect(await type('noderoll plan || echo "code $?"')).toMatch(/netshoot.*refused: .*gitea.*code 3/s)
   await type([`alias kubectl="'${dir}/kubectl' --cache-dir ../kubectl"`, ...textsOf('Act on the plan')].join('\n'))
   const plan = await type('noderoll plan --verbose --accept-data-loss monitoring/grafana,monitoring/prometheus')
   const [run = '', result] = textsOf('Run it')
