@@ -10,14 +10,13 @@ const WEB = { name: 'web', on: ALL }
 const move: DrainStep = { do: 'drain', asked: { ...MOVE, soak: '10s' } }
 const moving = { network: {}, added: newPool(2) }
 
-it('keeps the old nodes for the files of a pod that an earlier attempt has moved', async () => {
+it('has no doubt about accepted files, also if an earlier attempt has moved their pod', async () => {
   const apps = [WEB, DNS, { name: 'uploads', on: ['w-1'], hostPath: '/srv/uploads' }, { name: 'admin', on: ['w-3'] }]
   const bad = { app: 'admin', symptom: 'crash' } as const
   const [first, again] = await playDrains({ ...moving, apps, bad, steps: [move, { do: 'repair' }, move] })
 
-  expect(first.plan?.findings).toContainEqual(expect.objectContaining({ code: 'dataOnOldNodes' }))
   expect(first.places.uploads).toEqual([expect.stringMatching(/^n-/)])
-  expect(again).toMatchObject({ doubts: ['dataOnOldNodes'], protected: ALL })
+  expect(again).toMatchObject({ doubts: [], protected: [] })
 })
 
 it('does not keep the old nodes for the logs of a moved pod', async () => {
