@@ -39,7 +39,7 @@ describeRollout('run --report', {}, (bed) => {
 
     expect(await commands.run([...RUN, '--strict'])).toMatchObject({ code: 7 })
 
-    expect((await reportIn(commands)).error).toContain('default/single allows no eviction')
+    expect((await reportIn(commands)).error).toContain('budget default/single needs pods')
   })
 
   it('reports a cancel, a success and nothing to do, and keeps the exit code if a file fails', async () => {

@@ -8,7 +8,6 @@ import { BUDGETS, grantNoderoll, NODES, rbacDocuments } from '../support/kuberne
 import { CommandBed } from '../support/rollout/command.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { temporalCli } from '../support/rollout/local-commands.ts'
-import { writesSince } from '../support/rollout/story-world.ts'
 import { freePort } from '../support/run/ports.ts'
 import { workflowBundle } from '../support/temporal/bundle.ts'
 import { withDefaultPortAt } from '../support/temporal/default-port.ts'
@@ -76,7 +75,10 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
     const plan: PlanReport = JSON.parse(json.stdout)
     expect(plan.refusals).toContainEqual(expect.stringContaining('may not patch nodes'))
     expect(plan.refusals).toContainEqual(expect.stringContaining('default/web never allows an eviction'))
-    expect([await writesSince(bed, start), bed.acts()]).toEqual([[], []])
+    // The advice for the budget needs a dry run, which shows whether a new pod may start first.
+    await bed.kube.audit.settled()
+    const writes = (await bed.kube.audit.writes(start, 'noderoll')).filter(({ uri }) => !uri.includes('dryRun=All'))
+    expect([writes, bed.acts()]).toEqual([[], []])
   })
 
   it('names the file with the rights if it may not read the lock, like the role view', async () => {

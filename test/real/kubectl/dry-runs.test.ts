@@ -106,10 +106,10 @@ describeRollout('dry runs on a real API server', {}, (bed) => {
     expect(found(without)).toEqual([])
     expect(found(report)).toEqual([
       'evictionRefused operated maybe/maybe',
-      'podNotRecreated classy yes/stops',
-      'podNotRecreated denied yes/stops',
-      'podNotRecreated meshed yes/stops',
-      'podNotRecreated unsafe yes/stops',
+      'podNotRecreated classy yes/refuses',
+      'podNotRecreated denied yes/refuses',
+      'podNotRecreated meshed yes/refuses',
+      'podNotRecreated unsafe yes/refuses',
     ])
     expect(report.findings.filter(({ subject }) => subject.includes('/db'))).toMatchObject([{ code: 'singleReplica' }])
     expect(checkText(report, false, [])).toContain('Dry runs: 7 new pods and 7 evictions.\n')

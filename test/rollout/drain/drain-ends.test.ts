@@ -11,6 +11,7 @@ import {
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { onlyW1OutOfDate, untilEvictionOf } from '../../support/rollout/drain-story.ts'
 import { marksOf } from '../../support/rollout/rollout-bed.ts'
+import { beforeNth } from '../../support/rollout/workloads.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 const TO_LARGE = { pools: { worker: { offering: 'large' } } }
@@ -49,7 +50,7 @@ describeRollout('pods that could keep a drain from ending', { keepsWorker: true 
 
   it('does not stop a machine with returned pods that a budget needs', async () => {
     await runWorkload(bed.kube.api, 'Deployment', 'operator', { ...RETURNS, replicas: 2, graceSeconds: 0 })
-    await addBudget(bed.kube.api, 'operator', 1, 2)
+    beforeNth(bed, 'beginRollout', 1, () => addBudget(bed.kube.api, 'operator', 1, 2))
 
     const end = await bed.roll({ ...TO_LARGE, drain: { timeout: '4s' } })
 
@@ -59,7 +60,7 @@ describeRollout('pods that could keep a drain from ending', { keepsWorker: true 
 
   it('names the pod that a budget waits for, and does not advise force', async () => {
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-1', replicas: 2 })
-    await addBudget(bed.kube.api, 'web', 1, 2)
+    beforeNth(bed, 'beginRollout', 1, () => addBudget(bed.kube.api, 'web', 1, 2))
 
     const end = await bed.roll({ ...TO_LARGE, drain: { timeout: '3s' } })
 

@@ -122,7 +122,7 @@ describeRollout('a rollout that is cancelled, paused or resumed', { keepsWorker:
         state: 'Running',
         leftCordoned: [],
         warnings: [
-          expect.stringContaining('budget default/held allows no eviction'),
+          expect.stringContaining('budget default/held needs pods'),
           'noderoll returned these nodes to their previous state: w-1; evicted pods stay on their new nodes',
         ],
       },
