@@ -8,6 +8,7 @@ import {
   addBarePod,
   addBudget,
   addLateBarePod,
+  addStuckBudget,
   BUDGETS,
   evictions,
   runWorkload,
@@ -274,7 +275,8 @@ describeRollout('a rollout that quarantines nodes with blocked drains', {}, (bed
 
   it('K1 does not change a node from an earlier quarantine if its drain is blocked again and drain.onBlocked is not set', async () => {
     await bed.startCluster({ workers: 2 })
-    await hold('w-1')
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
+    await addStuckBudget(bed.kube.api, 'held', 1)
     await markAsLeft(bed, 'w-1', { quarantine: true })
     const before = await found(bed)
     await bed.startWorker()

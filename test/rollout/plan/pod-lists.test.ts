@@ -23,7 +23,7 @@ describeRollout('the pods in a plan', { proxy: true }, (bed) => {
     const handle = await bed.startType('planRollout', bed.spec({ pools: { worker: { offering: 'large' } } }))
     const plan = (await handle.result()) as unknown as PlanReport
 
-    expect(plan.predictedFailures).toMatchObject([{ kind: 'budget', why: expect.stringContaining('drain w-2') }])
+    expect(plan.refusals).toEqual([expect.stringContaining('cannot drain w-2')])
     expect(pages).toBe(EMPTY_PAGES + 1)
     const steps = (await handle.fetchHistory()).events?.flatMap((one) => one.activityTaskScheduledEventAttributes ?? [])
     expect(Number(steps?.at(-1)?.startToCloseTimeout?.seconds)).toBe(720)
