@@ -12,7 +12,6 @@ import {
   warning,
   withRemedies,
 } from '../../core/findings/finding.ts'
-import { forcedPods } from '../../core/forecast/forced-pods.ts'
 import { nodesDuring } from '../../core/forecast/future-nodes.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.ts'
 import { hasNoMachines, isMove } from '../../core/model/node-drain.ts'
@@ -68,10 +67,6 @@ export async function nodesOfDrain({ step, spec, facts, workloads }: PlanInput):
   return [
     ...(servers ? [warning('etcdUnchecked', servers, etcd, 'check its quorum before you stop that machine')] : []),
     ...dead,
-    ...forcedPods(
-      sources.flatMap(({ name }) => workloads.pods.on(name)),
-      spec.drain,
-    ),
     ...(isMove(spec.job.drain) ? await moveFindings(step, spec, facts, workloads.trial.after) : []),
   ]
 }

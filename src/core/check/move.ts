@@ -2,10 +2,10 @@
 
 import { rolesIn } from '../cluster/drain-roles.ts'
 import type { VolumeRecord } from '../drain/volumes.ts'
-import type { Finding } from '../findings/finding.ts'
+import { type Finding, isRefusal } from '../findings/finding.ts'
 import { claimVerdict, endsWith, lostClaims } from '../forecast/deleted-claims.ts'
+import { endlessHarms } from '../forecast/endless-harm.ts'
 import { nodesDuring } from '../forecast/future-nodes.ts'
-import { refusedPods } from '../forecast/impact.ts'
 import type { ImpactFacts } from '../forecast/impact-facts.ts'
 import { SAME_SIZE } from '../forecast/impact-facts.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../forecast/move-doubts.ts'
@@ -26,25 +26,19 @@ export interface MoveReads {
 
 const CAN_HIDE_FAILURE: readonly Resource[] = ['persistentvolumes', 'persistentvolumeclaims', 'workloads', 'cronjobs']
 
-/** The plan of a drain makes a refusal of each pod that it would not evict. */
-export function stopsDrain({ level, code }: Finding): boolean {
-  return level === 'refusal' || code === 'podRefused'
-}
-
 /** `facts` has the nodes as they are now. */
 export function beforeCordon(drain: NodeDrain, facts: ImpactFacts): { findings: Finding[]; after: PodLookup } {
   const roles = rolesIn(facts.nodes, drain)
   const drains = new Map(roles.sources.map(({ name }) => [name, SAME_SIZE]))
   const during = { ...facts, drain, drains, nodes: nodesDuring(drain, facts.nodes) }
   const trial = withoutPauses(tryDrains(during))
-  const own = facts.pods.filter(({ nodeName }) => drains.has(nodeName ?? ''))
   const claims = lostClaims(facts.deletedClaims ?? [], facts.pods, endsWith(drains, facts.policy))
   const findings = [
     ...selectionRefusals(drain, roles.sources, roles.targets),
     ...claims.map((one) => claimVerdict(one, undefined)),
     ...homelessRefusals(during, trial),
     ...thirdPool(during),
-    ...refusedPods(own, facts.policy, facts),
+    ...endlessHarms(during, trial),
   ]
   return { findings, after: trial.after }
 }
@@ -66,10 +60,10 @@ export function forecastMove(
     pods: new ListedPods(facts.pods),
   })
   const findings = [
-    ...first.filter(stopsDrain).map(as('refusal')),
+    ...first.filter(isRefusal).map(as('refusal')),
     ...deschedulerFindings(reads.templates).map(as('failure')),
     ...doubts.map((one) => ({ ...as('doubt')(doubtInPlan(one)), summary: one.why })),
-    ...first.filter((one) => !stopsDrain(one)).map(as('note')),
+    ...first.filter((one) => !isRefusal(one)).map(as('note')),
   ]
   const isUnknown = CAN_HIDE_FAILURE.some((one) => denied.has(one))
   return {

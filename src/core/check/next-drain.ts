@@ -1,3 +1,4 @@
+import { isRefusal } from '../findings/finding.ts'
 import type { ImpactFacts } from '../forecast/impact-facts.ts'
 import { foldersAtRisk } from '../forecast/lost-files.ts'
 import { parseSelector } from '../model/label-selector.ts'
@@ -6,7 +7,7 @@ import type { NodeDrain } from '../model/node-drain.ts'
 import { isServing } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { belongsToNode } from '../workloads/room.ts'
-import { beforeCordon, stopsDrain } from './move.ts'
+import { beforeCordon } from './move.ts'
 import { withDefaults } from './refusals.ts'
 import type { CheckFinding, NextDrain } from './report.ts'
 
@@ -47,7 +48,7 @@ export function nextDrain(
       ...(drain.ignore ?? []).flatMap((name) => ['--ignore', name]),
       ...atRisk(nodes).flatMap((name) => ['--accept-data-loss', name]),
     ],
-    needsFix: nodes.some(({ name }) => blocked.has(name)) || beforeCordon(drain, facts).findings.some(stopsDrain),
+    needsFix: nodes.some(({ name }) => blocked.has(name)) || beforeCordon(drain, facts).findings.some(isRefusal),
   })
   if (asked.names || parseSelector(asked.selector ?? '')) return toDrain(asked, chosen)
 

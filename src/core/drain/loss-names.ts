@@ -1,7 +1,7 @@
 // The names by which a user gives up what a pod can lose.
 
 import { type Remedy, risky } from '../findings/remedy.ts'
-import type { PodRecord } from '../model/pods.ts'
+import { OF_RUNS, type PodRecord } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 import { withoutKind } from '../model/workload-state.ts'
 import { bounded } from '../text/lists.ts'
@@ -17,13 +17,14 @@ export function nameToAccept(pod: PodRecord): string {
 
 /** A CI runner has an owner of its own name, and the next runner has another suffix. */
 export function nameOfRuns(pod: PodRecord): string {
-  const isRunner = operatorKind(pod.controller) !== null && pod.controller?.name === pod.name
+  const { kind = '', name } = pod.controller ?? {}
+  const isRunner = operatorKind(pod.controller) !== null && name === pod.name && !OF_RUNS.test(kind)
   return isRunner ? nameToAccept(pod).replace(/-[^-/]+$/, '-*') : nameToAccept(pod)
 }
 
 /** A path comes from the cluster. A star stands for each part that a shell or a list could misread. */
 export function asFolder(path: string): string {
-  return path.replace(/[^\w./-]+/g, '*')
+  return path.replace(/[^\p{L}\p{N}_./-]+/gu, '*')
 }
 
 export function sayAccepting(names: readonly string[]): string {

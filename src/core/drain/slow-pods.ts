@@ -40,7 +40,11 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): 
       spec: { drain: { timeout } },
       isCure: true,
     },
-    lastRuns.length > 0 && givingUp(lastRuns, policy, 'that work is lost'),
+    lastRuns.length > 0 && {
+      ...givingUp(lastRuns, policy, 'that work is lost'),
+      // No time is enough for an idle runner.
+      ...(lastRuns.some((name) => name.endsWith('*')) && { isCure: true }),
+    },
   ]
   return [
     ...forOverduePods(pods, policy),

@@ -68,7 +68,9 @@ function filesOf(pod: PodRecord, { isEvicted, moves, erasesDisk, erasesTempDisk 
   const isGone = (path: string): boolean => Boolean(moves || erasesDisk || (erasesTempDisk && isOnTempDisk(path)))
   // A job begins again, so its files are only a place to work.
   const at = (place: PodData['place'], paths: readonly string[]): PodData[] =>
-    paths.flatMap((path) => (pod.runsToEnd || isScratch(pod, place, path) ? [] : { kind: 'data', place, path }))
+    paths.flatMap((path) =>
+      (pod.runsToEnd && !pod.isServer) || isScratch(pod, place, path) ? [] : { kind: 'data', place, path },
+    )
   const data = [
     ...at('emptyDir', ends ? [...emptyDirPaths, ...memoryPaths.filter(namesData)].filter(mayHoldDataOfPod) : []),
     ...at('ephemeral volume', ends && isEvicted ? ephemeralPaths.filter(mayHoldDataOfPod) : []),
@@ -92,9 +94,10 @@ export function markedFolders({ annotations }: PodRecord): string[] {
   return [...new Set(annotations[SCRATCH_MARK]?.split(',').flatMap((folder) => folder.trim() || []))]
 }
 
-/** A folder does not stand for the volumes that are mounted below it. */
+/** A folder does not stand for the volumes that are mounted below it, and a star for no slash. */
 export function isFolder(pattern: string, path: string): boolean {
-  return matchesPattern(pattern.replace(/(?<=.)\/$/, ''), path)
+  const [wanted, names] = [pattern.replace(/(?<=.)\/$/, '').split('/'), path.split('/')]
+  return wanted.length === names.length && names.every((name, at) => matchesPattern(wanted[at] ?? '', name))
 }
 
 export function sayData(data: readonly PodData[]): string {

@@ -1,6 +1,6 @@
 import { quorumRefusals } from '../cluster/quorum.ts'
 import { selectsItsHost } from '../drain/budget-obstacle.ts'
-import { isMovable, NO_ROLE } from '../drain/start-first.ts'
+import { isMovable } from '../drain/start-first.ts'
 import { type Finding, failingAt, withRemedies } from '../findings/finding.ts'
 import { type Remedy, risky } from '../findings/remedy.ts'
 import type { GoalFacts } from '../goals/goal.ts'
@@ -34,7 +34,7 @@ export function endlessHarms(facts: ImpactFacts, ties: Ties = { tied: [], guesse
 
 /** Leaves out each block that a further node, a pod that recovers or ends, or an operator can lift during the drain. */
 export function endlessBlocks(facts: ImpactFacts, ties: Ties): { finding: Finding; pods: readonly PodRecord[] }[] {
-  const { budgets, policy, drains, obstacles } = facts
+  const { budgets, policy, drains, obstacles, lackRole } = facts
   if (budgets.length === 0) return []
   const isBound = (pod: PodRecord): boolean =>
     !ties.guessed.has(pod.uid) && (selectsItsHost(pod) || pod.volumes?.some(({ isNodePath }) => isNodePath) === true)
@@ -43,27 +43,29 @@ export function endlessBlocks(facts: ImpactFacts, ties: Ties): { finding: Findin
   const moved = movedPods(facts, { tied: ties.tied.filter(isBound) })
   const pods = [...drains.keys()].map((node) => ({ node, pods: all.on(node).filter((pod) => !pod.runsToEnd) }))
   const { blocked, overlaps } = forecastBudgets({ pods, all, moved, tied, guessed }, budgets, policy)
-  const whyNotFirst = (pod: PodRecord): string | string[] =>
-    isMovable(pod) && !tied.has(pod.uid)
-      ? (whyRepelled(pod, rooms, false) ?? obstacles.get(workloadOf(pod) ?? '') ?? [])
-      : 'cannot move'
+  const lacksRole = (pod: PodRecord): boolean => lackRole?.has(workloadOf(pod) ?? '') === true
+  const canStartFirst = (pod: PodRecord): boolean =>
+    isMovable(pod) &&
+    !tied.has(pod.uid) &&
+    whyRepelled(pod, rooms, false) === null &&
+    (lacksRole(pod) || !obstacles.has(workloadOf(pod) ?? ''))
   const endless = blocked.flatMap((one) => {
     const { code, remedies } = one.obstacle
     if (!one.isCertain || policy.onBlocked === 'force' || ['budgetUnhealthy', 'primaryWithoutReplica'].includes(code))
       return []
-    const ways = waysToStartFirst(one, one.pods.flatMap(whyNotFirst), moved.size > 0)
+    const ways = one.pods.every(canStartFirst) ? waysToStartFirst(one, one.pods.some(lacksRole), moved.size > 0) : []
     return { finding: withRemedies(blocking(one), [...ways, ...remedies]), pods: one.pods }
   })
   return [...endless, ...overlaps.map((one) => ({ finding: overlapping(one), pods: [] }))]
 }
 
 /** One further pod satisfies a budget that needs all its pods. */
-function waysToStartFirst({ budget }: BlockedByBudget, obstacles: readonly string[], autoMoves: boolean): Remedy[] {
+function waysToStartFirst({ budget }: BlockedByBudget, lacksRole: boolean, autoMoves: boolean): Remedy[] {
   const { namespace, selector, desiredHealthy, currentHealthy, syncFailure, hasNoLimit } = budget
   const isShort = syncFailure !== undefined || hasNoLimit || desiredHealthy > currentHealthy
-  if (selector === null || isShort || obstacles.some((why) => why !== NO_ROLE)) return []
+  if (selector === null || isShort) return []
   const first = `start the new pods of budget ${podName(budget)} first`
-  const grant = obstacles.length > 0 ? 'grant the role noderoll-start-first (deploy/start-first.yaml)' : ''
+  const grant = lacksRole ? 'grant the role noderoll-start-first (deploy/start-first.yaml)' : ''
   if (grant && currentHealthy === 1) return [{ kind: 'repair', text: `${first}: ${grant}` }]
   const startFirst = [asSpecSelector(namespace, selector)]
   const text = `${first}: ${grant && `${grant}, and `}add ${JSON.stringify(startFirst[0])} to drain.startFirst`

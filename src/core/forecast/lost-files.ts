@@ -22,6 +22,8 @@ interface Loss {
   readonly isEvicted: boolean
   readonly lost: readonly PodData[]
   readonly unaccepted: readonly PodData[]
+  /** What gives up that data. A pod without a controller needs its whole name. */
+  readonly names: readonly string[]
 }
 
 const MOST_WORKLOADS = 20
@@ -40,12 +42,10 @@ function lossesOf(facts: DataFacts): Loss[] {
     const isEvicted =
       !belongsToNode(pod) && (verdict.kind === 'evict' || (verdict.kind === 'refuse' && verdict.cause === 'data'))
     const fate = { ...facts.drains.get(pod.nodeName ?? ''), isEvicted, moves: isEvicted && !tied.has(pod) }
-    return {
-      pod,
-      isEvicted,
-      lost: dataIn(whatEnds(pod, fate)),
-      unaccepted: filesAmong(unaccepted(pod, fate, facts.policy)),
-    }
+    const harms = unaccepted(pod, fate, facts.policy)
+    const files = filesAmong(harms)
+    const names = files.length > 0 ? namesToAccept(pod, harms) : []
+    return { pod, isEvicted, lost: dataIn(whatEnds(pod, fate)), unaccepted: files, names }
   })
 }
 
@@ -58,7 +58,7 @@ export function dataAtRisk(facts: DataFacts): Map<string, PodData[]> {
 
 /** Returns the names that give up this data, and nothing else. */
 export function foldersAtRisk(facts: DataFacts): string[] {
-  return union(lossesOf(facts).flatMap(({ pod, unaccepted }) => namesToAccept(pod, unaccepted)))
+  return union(lossesOf(facts).flatMap(({ names }) => names))
 }
 
 /** One refusal has all names, so that one step gets past it. */
@@ -84,10 +84,9 @@ function markingScratch(losses: readonly Loss[]): Remedy[] {
     const { kind, namespace, name } = partsOf(id)
     const paths = own.flatMap(({ pod, unaccepted }) => [...markedFolders(pod), ...unaccepted.map(({ path }) => path)])
     const mark = `${SCRATCH_MARK}=${union(paths.map(asFolder)).join()}`
-    const overwrite = markedFolders(own[0].pod).length > 0 ? ['--overwrite'] : []
     return isOfOperator(id)
       ? []
-      : [['kubectl', '-n', namespace, 'annotate', kind.toLowerCase(), name, mark, ...overwrite]]
+      : [['kubectl', '-n', namespace, 'annotate', kind.toLowerCase(), name, mark, '--overwrite']]
   })
   const text = 'mark each folder that never matters as scratch files'
   return command ? [risky('relax', { text, command, further, risk: 'each later drain erases it' })] : []

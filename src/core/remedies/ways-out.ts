@@ -85,9 +85,9 @@ export function safestWays(
   return rescueFirst(applications, union(hasHarmed ? back : [], remedies))
 }
 
-/** A stop shows two ways at most. Neither turns a check off, or lives with the damage. */
+/** A stop shows two ways at most. Neither turns a check off, or lives with the damage, unless nothing else may help. */
 export function shownWays(remedies: readonly Remedy[]): Record<'first' | 'others', Remedy[]> {
-  const first = remedies.filter(({ kind }) => kind !== 'relax' && kind !== 'accept').slice(0, 2)
+  const first = remedies.filter(({ kind, isCure }) => isCure || (kind !== 'relax' && kind !== 'accept')).slice(0, 2)
   return { first, others: remedies.filter((one) => !first.includes(one)) }
 }
 

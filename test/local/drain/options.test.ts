@@ -178,6 +178,11 @@ describeRollout('the options of noderoll drain', {}, (bed) => {
     declined.type('\r')
     expect([await declined.ended, await nodesOf(bed, 'cache'), await cordonedNodes(bed)]).toEqual([3, ['w-1'], []])
 
+    const interrupted = start()
+    await interrupted.shows('Accept this loss, and show the plan? [y/N]')
+    interrupted.type('\x03')
+    expect(await interrupted.ended).toBe(130)
+
     const accepted = start()
     await accepted.shows('Accept this loss, and show the plan? [y/N]')
     accepted.type('y\r')

@@ -14,6 +14,7 @@ import { ensureHelms, Installation } from '../../support/chart/installation.ts'
 import { patient, portError } from '../../support/kubernetes/bed.ts'
 import { selfSigned } from '../../support/kubernetes/certificates.ts'
 import { kubeconfigText } from '../../support/kubernetes/kubeconfig.ts'
+import { permitted } from '../../support/permitted.ts'
 import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -124,7 +125,8 @@ describeRollout("the chart's permission to patch pods", {}, (bed) => {
     // A pod without labels and annotations lacks both fields.
     await bed.kube.api.ok('POST', PODS, BARE)
     for (const name of [metadata.name, 'bare']) {
-      for (const mode of ['dryRun', 'now', 'now'] as const) await cluster.stopPod(await record(name), mode, patient())
+      for (const mode of ['dryRun', 'now', 'now'] as const)
+        await cluster.stopPod(permitted(await record(name)), mode, patient())
       expect((await bed.kube.api.ok('GET', `${PODS}/${name}`)).spec.activeDeadlineSeconds).toBe(1)
     }
   })

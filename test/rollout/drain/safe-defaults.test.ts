@@ -210,6 +210,20 @@ describeRollout('safe by default', {}, (bed) => {
       {},
       true,
     ],
+    [
+      'no retry, and a rule that counts an exit code before one that ignores evictions',
+      {
+        backoffLimit: 0,
+        podFailurePolicy: {
+          rules: [
+            { action: 'Count', onExitCodes: { operator: 'In', values: [143] } },
+            { action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] },
+          ],
+        },
+      },
+      {},
+      true,
+    ],
     ['retries', {}, {}, false],
   ])('a Job with %s', async (_, limit, annotations, isAwaited) => {
     const { api } = bed.kube

@@ -41,11 +41,11 @@ function job(step: DrainStep, more: Partial<DrainStory> = {}): Way {
   }
 }
 
-/** A PDB needs the pod. It would turn a step of a Workflow into a server, so there it needs only a neighbour. */
+/** A PDB needs the pod. */
 const force: Way = ({ app, pod, ...rights }, fields, ...then) => {
   const held = {
     app: app && { ...app, minAvailable: 1 },
-    pod: pod?.owner === 'Workflow' ? pod : pod && { ...pod, budget: true },
+    pod: pod && { ...pod, budget: true },
   }
   const thing = { ...rights, ...held } as Thing
   const cluster = clusterWith(thing, 'w-1', { name: 'held', kind: 'StatefulSet', on: ['w-1'], minAvailable: 1 })

@@ -14,7 +14,7 @@ import { cancel, later, seconds } from '../virtual/clock.ts'
 import type { RunningApp } from './app.ts'
 import { isOfJob } from './cron-jobs.ts'
 import type { Fault } from './faults.ts'
-import { lonePodOf, READINESS_GATE } from './lone-pods.ts'
+import { lonePodOf, READINESS_GATE } from './lone-pod-marks.ts'
 import type { Machine } from './machine.ts'
 import type { World } from './world.ts'
 

@@ -6,6 +6,7 @@ import { BUDGETS, PODS as POD_PATH } from '../../support/operators/operator.ts'
 import type { LonePod } from '../story.ts'
 import { asWorld, later, seconds } from '../virtual/clock.ts'
 import type { RunningPod } from './kubelets.ts'
+import { LABEL, READINESS_GATE } from './lone-pod-marks.ts'
 import { START_SECONDS, type World } from './world.ts'
 
 /** - `killed`: its machine went down under it. */
@@ -19,8 +20,6 @@ export interface Try {
   readonly at?: number
 }
 
-export const READINESS_GATE = 'kubevirt.io/virtual-machine-unpaused'
-const LABEL = 'task'
 /** Source: Kubernetes, `DefaultJobPodFailureBackOff` in pkg/controller/job/job_controller.go. */
 const RETRY_MS = 10_000
 /** Kubernetes makes the ends of names from these characters. */
@@ -31,10 +30,6 @@ const OWNERS = {
   EphemeralRunner: 'actions.github.com/v1alpha1',
   VirtualMachineInstance: 'kubevirt.io/v1',
 } as const
-
-export function lonePodOf({ story }: World, { metadata }: Pod): LonePod | undefined {
-  return story.lonePods?.find(({ name }) => name === metadata.labels?.[LABEL])
-}
 
 export class LonePodOwner {
   readonly given: LonePod

@@ -7,7 +7,7 @@ import type { Machine } from './machine.ts'
 import type { World } from './world.ts'
 
 /** The time from the notice until its event, unless the agent approves it earlier. */
-export const NOTICE_SECONDS = 900
+const NOTICE_SECONDS = 900
 const POLL_MS = 5_000
 const DELETE_MS = 20_000
 

@@ -1,4 +1,4 @@
-import type { PodRecord } from '../../../core/model/pods.ts'
+import { OF_RUNS, type PodRecord } from '../../../core/model/pods.ts'
 
 interface Container {
   readonly name?: unknown
@@ -23,7 +23,9 @@ export function runOf(spec: PodSpec, ownerKind: string | undefined): Pick<PodRec
   if ((spec.restartPolicy ?? 'Always') === 'Always') return {}
   if (ownerKind === undefined || ownerKind === 'Node' || ownerKind.endsWith('Job')) return { runsToEnd: true }
   if (declaresReadiness(spec)) return {}
-  return mainOf(spec)?.livenessProbe ? { runsToEnd: true, isServer: true } : { runsToEnd: true }
+  // The listener of GitHub's runners declares nothing.
+  const isServer = !OF_RUNS.test(ownerKind) && (mainOf(spec)?.livenessProbe || ownerKind.endsWith('Listener'))
+  return isServer ? { runsToEnd: true, isServer: true } : { runsToEnd: true }
 }
 
 export function declaresReadiness(spec: PodSpec): boolean {

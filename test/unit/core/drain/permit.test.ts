@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { installationsOf, TUNED } from '../../../../bench/price/installations.ts'
 import { priceOf } from '../../../../bench/price/judge.ts'
+import { withLastRuns } from '../../../../src/activities/workloads/read-last-runs.ts'
 import {
   filesAmong,
   NO_LOSS,
@@ -12,6 +13,7 @@ import {
 import type { Ending } from '../../../../src/core/drain/what-ends.ts'
 import { splitAtCommands } from '../../../../src/core/text/commands-in-text.ts'
 import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.ts'
+import { deadline } from '../../../support/deadline.ts'
 
 const MOVES: Ending = { isEvicted: true, moves: true }
 const STAYS: Ending = { isEvicted: true, moves: false }
@@ -118,6 +120,10 @@ describe('a hostPath', () => {
   it.each([
     ['/tmp/kafka-logs', {}],
     ['/srv/logs', {}],
+    ['/etc/letsencrypt', {}],
+    ['/run/media/usb/photos', {}],
+    ['/usr/share/nginx/html', {}],
+    ['/var/lib/rook/rook-ceph/osd-0', { beside: CLAIM }],
     ['/var/lib/docker/volumes/db', {}],
     ['/var/lib/mysql', { beside: onHost('/') }],
     ['/var/lib/mysql', { beside: onHost('/var/log') }],
@@ -149,6 +155,8 @@ describe('a hostPath', () => {
     ['/var/lib/cilium', { kind: 'DaemonSet', namespace: 'kube-system' }],
     ['/mnt', { kind: 'DaemonSet', beside: onHost('/var/lib/kubelet/') }],
     ['/var/lib/rook/rook-ceph/crash', {}],
+    ['/var/lib/rook/rook-ceph/db', { beside: CLAIM }],
+    ['/etc/localtime', {}],
     ['/var/run/docker.sock', {}],
     ['/var/log', {}],
     ['/usr/share/zoneinfo', {}],
@@ -165,6 +173,7 @@ it.each([
   [{}, { mayLoseData: ['shop/db:/data'] }, []],
   [{}, { mayLoseData: ['shop/db:/data/'] }, []],
   [{}, { mayLoseData: ['shop/db:/', 'shop/db:/data/x', 'other/db:/data'] }, ['/data']],
+  [{}, { mayLoseData: ['shop/db:*'] }, ['/data']],
   [{}, { isUnavoidable: true }, []],
   [{}, { isUnavoidable: true, keepsDisk: true }, ['/data']],
   [{}, { emptyDir: 'delete' }, []],
@@ -230,4 +239,36 @@ it('protects all data of common installations, and refuses few without any', () 
     'elasticsearch',
     'opensearch',
   ])
+})
+
+it('names a folder in any script by itself', () => {
+  const pod = podWith(EMPTY_DIR, '/загрузки')
+
+  expect(namesToAccept(pod, unaccepted(pod, MOVES, NO_LOSS))).toEqual(['shop/db:/загрузки'])
+})
+
+it.each([
+  ['Workflow', {}, false, ['run'], 'ci/nightly-x'],
+  ['Workflow', { livenessProbe: {} }, true, ['run'], 'ci/nightly-x'],
+  ['TaskRun', {}, true, ['run'], 'ci/nightly-x'],
+  ['SparkApplication', {}, true, ['run'], 'ci/nightly-x'],
+  ['EphemeralRunner', {}, false, ['run'], 'ci/nightly-*'],
+  ['AutoscalingListener', {}, false, ['data'], 'ci/nightly-x:/data'],
+  ['Database', { livenessProbe: {} }, false, ['data'], 'ci/nightly-x:/data'],
+  ['Database', {}, true, ['data'], 'ci/nightly-x:/data'],
+])('the pod of a %s without restarts, with %j (a PDB: %s), loses %j', async (kind, probes, hasBudget, kinds, name) => {
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind, name: 'nightly-x', controller: true }]
+  const containers = [{ ...probes, volumeMounts: [{ name: 'data', mountPath: '/data' }] }]
+  const wire = {
+    metadata: { namespace: 'ci', name: 'nightly-x', ownerReferences },
+    spec: { nodeName: 'w-1', restartPolicy: 'Never', containers, volumes: [{ name: 'data', ...EMPTY_DIR }] },
+    status: { phase: 'Running', containerStatuses: [{ name: 'main', state: { running: {} } }] },
+  }
+  const budgets = hasBudget ? [{ namespace: 'ci', selector: { matchLabels: {}, matchExpressions: [] } }] : []
+  const cluster = { budgets: async () => budgets } as never
+
+  const [pod = podRecord(readPod(wire), 0)] = await withLastRuns(cluster, [podRecord(readPod(wire), 0)], deadline(), [])
+
+  const harms = unaccepted(pod, MOVES, NO_LOSS)
+  expect([harms.map((one) => one.kind), namesToAccept(pod, harms)]).toEqual([kinds, [name]])
 })

@@ -46,13 +46,19 @@ describe('a disruption budget', () => {
     volumes: [{ isNodePath: true, nodeTerms: [] }],
   })
   const because = (why: string) => ({ obstacles: new Map([[workloadOf(POD) ?? '', why]]) })
+  const WITHOUT_ROLE = { ...because(NO_ROLE), lackRole: new Set(because(NO_ROLE).obstacles.keys()) }
   const STARTING = { ...TWIN, ready: false, ageSeconds: 5 }
   const CRASHING = { ...NEAR, ready: false, hasFailed: true as const, whyNotReady: 'CrashLoopBackOff' }
 
-  type Changes = Partial<Pick<ImpactFacts, 'pods' | 'obstacles'> & DrainPolicy> & { readonly tied?: PodRecord[] }
+  type Changes = Partial<Pick<ImpactFacts, 'pods' | 'obstacles' | 'lackRole'> & DrainPolicy> & {
+    readonly tied?: PodRecord[]
+  }
 
-  function harmsOf(budgets: BudgetRecord[], { tied = [], pods = [POD, TWIN], obstacles, ...policy }: Changes) {
-    const facts = factsOf(['w-1'], { budgets, pods, ...(obstacles && { obstacles }) })
+  function harmsOf(
+    budgets: BudgetRecord[],
+    { tied = [], pods = [POD, TWIN], obstacles, lackRole, ...policy }: Changes,
+  ) {
+    const facts = factsOf(['w-1'], { budgets, pods, ...(obstacles && { obstacles }), ...(lackRole && { lackRole }) })
     return endlessHarms({ ...facts, policy: { ...facts.policy, ...policy } }, { tied, guessed: new Set() })
   }
 
@@ -107,8 +113,8 @@ describe('a disruption budget', () => {
   it.each<[string, BudgetRecord, Changes, RegExp[]]>([
     ['of a Deployment', ALL, {}, [SELECT, GROW, LOWER]],
     ['beside a single replica', ALL, { pods: [POD, TWIN, MAIL] }, [GROW, /startFirst \(risk: .* auto/, LOWER]],
-    ['without the role', ALL, because(NO_ROLE), [/grant the role .*, and add .* to drain\.startFirst/, GROW, LOWER]],
-    ['of one pod, without the role', ONE, { pods: [POD], ...because(NO_ROLE) }, [/first\.yaml\)$/, GROW, LOWER]],
+    ['without the role', ALL, WITHOUT_ROLE, [/grant the role .*, and add .* to drain\.startFirst/, GROW, LOWER]],
+    ['of one pod, without the role', ONE, { pods: [POD], ...WITHOUT_ROLE }, [/first\.yaml\)$/, GROW, LOWER]],
     ['of a Deployment without a surge', ALL, because('its Deployment has maxSurge 0'), [GROW, LOWER]],
     ['of a StatefulSet', ALL, { pods: [POD, TWIN].map(ofSet) }, [GROW, LOWER]],
     ['that needs more pods than it has', { ...ALL, desiredHealthy: 3 }, {}, [/add 2 replicas/, LOWER]],
