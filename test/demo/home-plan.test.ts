@@ -18,7 +18,7 @@ import { workflowBundle } from '../support/temporal/bundle.ts'
 import { withDefaultPortAt } from '../support/temporal/default-port.ts'
 
 const COLUMNS = 120
-const GIVE_UP = ['--accept-data-loss', 'monitoring/grafana,monitoring/prometheus']
+const GIVE_UP = ['--accept-data-loss', 'monitoring/grafana:/var/lib/grafana,monitoring/prometheus:/prometheus']
 
 const cleanup = new Cleanup()
 let embedded: EmbeddedKubernetes
@@ -99,15 +99,15 @@ async function compareWithPlan(): Promise<number[]> {
   const sorted = (subjects: readonly string[]): string[] => subjects.map((one) => one.replace(/^\S+ /, '')).sort()
   const inPlan = (is: (finding: Finding) => boolean): string[] =>
     sorted((plan.findings ?? []).filter(is).map(({ subject }) => subject))
-  const inCheck = (is: (finding: CheckFinding) => boolean, answer = 'yes'): string[] =>
-    sorted(check.findings.filter((one) => one.noderoll === answer && is(one)).map(({ subject }) => subject))
+  const inCheck = (is: (finding: CheckFinding) => boolean, answer = /yes|refuses/): string[] =>
+    sorted(check.findings.filter((one) => answer.test(one.noderoll ?? '') && is(one)).map(({ subject }) => subject))
   const pairs = [
     [inCheck(({ kind }) => kind === 'block'), inPlan(({ fails, level }) => fails !== undefined || level === 'refusal')],
     [inCheck(({ kind }) => kind === 'outage'), inPlan(({ code }) => code === 'workloadDown')],
     [inCheck(({ code }) => code === 'noOtherNode'), inPlan(({ reason }) => reason.includes('no other node can take'))],
-    [inCheck(({ kind }) => kind === 'data'), inPlan(({ code }) => /Erased$|^jobEnds$|^protectedPod/.test(code))],
+    [inCheck(({ kind }) => kind === 'data'), inPlan(({ code }) => /Erased$|^jobEnds$|^protectedPodEvicted/.test(code))],
     [
-      inCheck(({ kind, code }) => kind === 'block' && code !== 'budgetOfOperator', 'maybe'),
+      inCheck(({ kind, code }) => kind === 'block' && code !== 'budgetOfOperator', /maybe/),
       inPlan(({ reason }) => reason.includes('may be unable to drain')),
     ],
   ]
@@ -146,5 +146,5 @@ it('agrees in check with the plan about a protected job, and budgets that Kubern
 
   const [blocks, , , losses, possibleBlocks] = await compareWithPlan()
 
-  expect({ blocks, losses, possibleBlocks }).toEqual({ blocks: 1, losses: 8, possibleBlocks: 1 })
+  expect({ blocks, losses, possibleBlocks }).toEqual({ blocks: 1, losses: 7, possibleBlocks: 1 })
 })

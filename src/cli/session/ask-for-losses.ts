@@ -3,7 +3,7 @@ import { union } from '../../core/model/change.ts'
 import { agrees } from '../input/agree.ts'
 import type { JobOptions } from '../input/job-options.ts'
 import { EXIT, type ExitCode } from '../output/exit-codes.ts'
-import { releaseSignals } from './interrupts.ts'
+import { Interrupts } from './interrupts.ts'
 import type { RunOptions } from './run-rollout.ts'
 
 /** If only losses refuse the plan, a yes on the terminal repeats the command with their names. `--yes` accepts no loss. */
@@ -18,9 +18,8 @@ export async function askingForLosses<Options extends RunOptions & Pick<JobOptio
   const code = await start({ ...options, onPlan })
   const mayAsk =
     code === EXIT.refused && !options.yes && lifting.length > 0 && lifting.every(({ length }) => length > 0)
-  if (!mayAsk || !process.stdin.isTTY) return code
-  releaseSignals()
-  if (!(await agrees('Accept this loss, and show the plan?', {}))) return code
+  const ask = (): Promise<boolean> => agrees('Accept this loss, and show the plan?', {})
+  if (!mayAsk || !(await new Interrupts().during(ask))) return code
   return start({ ...options, acceptDataLoss: union(options.acceptDataLoss ?? [], ...lifting) })
 }
 

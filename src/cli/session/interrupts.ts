@@ -3,11 +3,6 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export class Interrupted extends Error {}
 
-/** After a session, a signal ends the process again. */
-export function releaseSignals(): void {
-  for (const signal of SIGNALS) process.removeAllListeners(signal)
-}
-
 /** Keeps the process alive after a signal, so that it can stop its rollout, its workers and its server. */
 export class Interrupts {
   readonly #stop = new AbortController()

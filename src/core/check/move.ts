@@ -1,6 +1,7 @@
 // What `noderoll drain` would say before its first cordon. These are the functions of its plan.
 
 import { rolesIn } from '../cluster/drain-roles.ts'
+import { NO_LOSS } from '../drain/permit.ts'
 import type { VolumeRecord } from '../drain/volumes.ts'
 import { type Finding, isRefusal } from '../findings/finding.ts'
 import { claimVerdict, endsWith, lostClaims } from '../forecast/deleted-claims.ts'
@@ -57,6 +58,7 @@ export function forecastMove(
     ...reads,
     drain,
     after,
+    policy: NO_LOSS,
     pods: new ListedPods(facts.pods),
   })
   const findings = [

@@ -79,7 +79,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
       nodes: THREE,
       apps: { db: { on: ['a'], kind: 'StatefulSet', minAvailable: 1 }, web: { on: ['b'], minAvailable: 1 } },
     },
-    ['budgetNeverAllows db a yes/yes', 'budgetNeverAllows web b yes/no'],
+    ['budgetNeverAllows db a yes/refuses', 'budgetNeverAllows web b yes/no'],
     { isBlocked: true },
   ],
   [
@@ -169,7 +169,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
         },
       },
     },
-    ['budgetNotComputed api a,b yes/yes', 'budgetNotComputed web c yes/yes', 'singleReplica web c yes/no'],
+    ['budgetNotComputed api a,b yes/refuses', 'budgetNotComputed web c yes/refuses', 'singleReplica web c yes/no'],
     { isBlocked: true },
   ],
   [
@@ -185,7 +185,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
         },
       },
     },
-    ['jobEnds train-0 a yes/yes'],
+    ['jobEnds train-0 a yes/no'],
   ],
   [
     'a generic ephemeral volume',
@@ -201,7 +201,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
         },
       },
     },
-    ['emptyDirErased web a,b yes/yes'],
+    ['emptyDirErased web a,b yes/refuses'],
   ],
   [
     'pods that are only starting',
@@ -303,7 +303,7 @@ describe('checkCluster without a permission', () => {
     debug: { on: ['c'], kind: 'Pod' },
     web: { on: ['c'] },
   }
-  const BARE = 'podWithoutController debug-0 c yes/yes'
+  const BARE = 'podWithoutController debug-0 c yes/refuses'
 
   it.each([
     ['secrets', [], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/no']],

@@ -53,7 +53,7 @@ describe('data', () => {
         apps: { bad: MEMBERS, twin: MEMBERS },
         claims: { ...claimsOf('bad', 3), ...claimsOf('twin', 3), 'data-bad-1': { isDeleted: true } },
       },
-      ['claimDeleted bad b yes/stops'],
+      ['claimDeleted bad b yes/refuses'],
       { kind: 'data', volumes: ['data-bad-1'], remedy: expect.stringContaining('kubectl patch pv/data-bad-1') },
     ],
     [
@@ -62,7 +62,7 @@ describe('data', () => {
         apps: { bad: { ...SPREAD, mounts: { '/data': 'bad' } }, twin: { ...SPREAD, mounts: { '/data': 'twin' } } },
         claims: { bad: { volume: MANY, isDeleted: true }, twin: { volume: MANY } },
       },
-      ['claimDeleted bad a,b yes/stops', 'podNotRecreated bad a,b yes/yes'],
+      ['claimDeleted bad a,b yes/refuses', 'podNotRecreated bad a,b yes/refuses'],
     ],
     [
       'a claim that is being deleted has a DaemonSet as its user, or ends with its pod anyway',
@@ -94,7 +94,7 @@ describe('data', () => {
         },
         claims: Object.fromEntries(['bad', 'logs', 'reader'].map((name) => [name, { volume: hostPath('/mnt/data') }])),
       },
-      ['dataLeftBehind bad a,b maybe/maybe'],
+      ['dataLeftBehind bad a,b maybe/refuses', 'dataLeftBehind logs a,b maybe/refuses'],
       { kind: 'data', volumes: ['/mnt/data'] },
     ],
     [
@@ -106,7 +106,7 @@ describe('data', () => {
             ...SPREAD,
             mounts: { '/a': hostPath('/var/run/docker.sock'), '/b': hostPath('/srv/api', 'Socket') },
           },
-          logs: { ...SPREAD, mounts: { '/a': hostPath('/var/log/app'), '/var/log': hostPath('/srv/app') } },
+          logs: { ...SPREAD, mounts: { '/a': hostPath('/var/log/app') } },
           reader: {
             ...SPREAD,
             mounts: { '/data': hostPath('/srv/data') },
@@ -116,7 +116,7 @@ describe('data', () => {
           agent: { on: ['a'], kind: 'DaemonSet', mounts: { '/data': hostPath('/srv/data') } },
         },
       },
-      ['dataLeftBehind bad a,b maybe/maybe'],
+      ['dataLeftBehind bad a,b maybe/refuses', 'dataLeftBehind storage a,b maybe/refuses'],
     ],
     [
       'a pod is tied to the node of its hostPath',
@@ -173,7 +173,7 @@ describe('pods that do not come back', () => {
         apps: { bad: { on: ['a'], mounts: { '/data': 'bad' } }, twin: { on: ['a'], mounts: { '/data': 'twin' } } },
         claims: { bad: { volume: onlyOn('rack', 'old') }, twin: { volume: onlyOn('rack', 'new') } },
       },
-      ['podNotRecreated bad a yes/yes', 'noOtherNode bad a yes/yes', 'noOtherNode twin a yes/yes'],
+      ['podNotRecreated bad a yes/refuses', 'noOtherNode bad a yes/yes', 'noOtherNode twin a yes/yes'],
       { kind: 'outage', cause: 'noSuitableNode' },
     ],
     [
@@ -182,7 +182,7 @@ describe('pods that do not come back', () => {
         nodes: { ...THREE, d: { taint: 'dedicated' } },
         apps: { bad: { on: ['d'], spec: { nodeSelector: { [HOST]: 'd' } } }, twin: { on: ['a', 'd'] } },
       },
-      ['podNotRecreated bad d yes/yes', 'noOtherNode bad d yes/yes'],
+      ['podNotRecreated bad d yes/refuses', 'noOtherNode bad d yes/yes'],
     ],
     [
       'the first pod of an ordered StatefulSet is broken',
@@ -266,7 +266,7 @@ describe('no false all-clear', () => {
           twin: { ...SPREAD, minAvailable: 1 },
         },
       },
-      ['budgetNeverAllows bad a,b yes/yes', 'budgetNeverAllows one c yes/yes'],
+      ['budgetNeverAllows bad a,b yes/refuses', 'budgetNeverAllows one c yes/refuses'],
       { remedy: expect.stringContaining('{"spec":{"maxUnavailable":1}}') },
     ],
     [
@@ -278,7 +278,7 @@ describe('no false all-clear', () => {
           twin: { ...SPREAD, minAvailable: 1, owner: 'Serving' },
         },
       },
-      ['budgetNeverAllows bad a,b yes/yes', 'budgetOfOperator search a,b,c maybe/maybe'],
+      ['budgetNeverAllows bad a,b yes/refuses', 'budgetOfOperator search a,b,c maybe/maybe'],
       { remedy: expect.stringMatching(/in its owner, Serving.operator.example.com main(?!.*kubectl)/) },
     ],
     [
@@ -320,7 +320,7 @@ describe('no false all-clear', () => {
     [
       'a budget lets kubectl evict pods that return to their cordoned node',
       { apps: { bad: { ...PAIR, spec: { nodeSelector: { [HOST]: 'a' }, tolerations: [{ operator: 'Exists' }] } } } },
-      ['budgetNeedsNode bad a no/yes', 'noOtherNode bad a yes/stops'],
+      ['budgetNeedsNode bad a no/refuses', 'noOtherNode bad a yes/stops'],
     ],
     [
       'a finished pod has a finalizer',

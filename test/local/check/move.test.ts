@@ -80,7 +80,7 @@ it.each<[string, Case, RegExp, Case]>([
   [
     'a pod without a controller',
     { nodes, apps: { debug: { on: ['a'], kind: 'Pod' } } },
-    /^refusal podRefused: .* use --force/,
+    /^refusal podRefused: .* --accept-data-loss default\/debug/,
     { nodes, apps: { debug: { on: ['x'], kind: 'Pod' } } },
   ],
   [
@@ -178,7 +178,7 @@ describe('the drain at the end of a check', () => {
     ['the first node with applications', { nodes, apps: web({ on: ['b', 'x'] }) }, {}, 'b'],
     ['no blocked node', { nodes, apps: { ...web(), debug: { on: ['a'], kind: 'Pod' } } }, {}, 'b'],
     ['no node with data', { nodes, apps: { ...web(), db: { on: ['a'], ...DATA } } }, {}, 'b'],
-    ['the option for data', { nodes, apps: web(DATA) }, { nodes: ['a'] }, 'a --accept-data-loss default/web'],
+    ['the option for data', { nodes, apps: web(DATA) }, { nodes: ['a'] }, 'a --accept-data-loss default/web:/data'],
     ['none for scratch files', { nodes, apps: web({ mounts: { '/tmp': { emptyDir: {} } } }) }, { nodes: ['a'] }, 'a'],
     ['the selector', { nodes, apps: web() }, { selector: 'pool=old' }, '-l pool=old'],
     ['a fix, if no node has room', FULL, {}, 'a, after a fix'],

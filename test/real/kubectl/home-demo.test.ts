@@ -23,7 +23,9 @@ it('a reader of "Getting started" resizes the home cluster, and the plan has nam
 
   expect(await type('noderoll plan || echo "code $?"')).toMatch(/netshoot.*refused: .*gitea.*code 3/s)
   await type([`alias kubectl="'${dir}/kubectl' --cache-dir ../kubectl"`, ...textsOf('Act on the plan')].join('\n'))
-  const plan = await type('noderoll plan --verbose --accept-data-loss monitoring/grafana,monitoring/prometheus')
+  const plan = await type(
+    'noderoll plan --verbose --accept-data-loss monitoring/grafana:/var/lib/grafana,monitoring/prometheus:/prometheus',
+  )
   const [run = '', result] = textsOf('Run it')
   expectPrinted(await type(run), result)
 

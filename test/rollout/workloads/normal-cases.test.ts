@@ -60,7 +60,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
       await addOwnedPod(name, job, { nodeName: 'w-1', restartPolicy: 'Never' })
     await api.ok('PATCH', `${PODS}/finished/status`, { status: { phase: 'Succeeded' } })
 
-    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
+    expect(await bed.roll({ ...RESIZE, acceptDataLoss: { workloads: ['default/report'] } })).toMatchObject(DONE)
   })
 
   it.each(['a budget of zero', 'a webhook'])('with an operator that moves its pod itself, behind %s', async (guard) => {
