@@ -50,20 +50,19 @@ function lossesOf(facts: DataFacts): Loss[] {
 }
 
 /** Returns the data that the drains would lose and that nobody has given up, by the name that accepts it. */
-export function dataAtRisk(facts: DataFacts): Map<string, PodData[]> {
-  return groupPairs(
-    lossesOf(facts).flatMap(({ pod, unaccepted }) => unaccepted.map((one) => [nameToAccept(pod), one] as const)),
-  )
+export function dataAtRisk(facts: DataFacts, losses = lossesOf(facts)): Map<string, PodData[]> {
+  return groupPairs(losses.flatMap(({ pod, unaccepted }) => unaccepted.map((one) => [nameToAccept(pod), one] as const)))
 }
 
 /** Returns the names that give up this data, and nothing else. */
-export function foldersAtRisk(facts: DataFacts): string[] {
-  return union(lossesOf(facts).flatMap(({ names }) => names))
+export function foldersAtRisk(facts: DataFacts, losses = lossesOf(facts)): string[] {
+  return union(losses.flatMap(({ names }) => names))
 }
 
 /** One refusal has all names, so that one step gets past it. */
 export function dataRefusal(facts: DataFacts): Finding[] {
-  const atRisk = dataAtRisk(facts)
+  const losses = lossesOf(facts)
+  const atRisk = dataAtRisk(facts, losses)
   if (atRisk.size === 0) return []
   const all = sayNames(
     [...atRisk].map(([name, data]) => `${name} in ${sayData(data)}`),
@@ -71,8 +70,8 @@ export function dataRefusal(facts: DataFacts): Finding[] {
   )
   const remedies: Remedy[] = [
     { kind: 'repair', text: 'move that data to a PersistentVolume' },
-    ...markingScratch(lossesOf(facts)),
-    givingUp(foldersAtRisk(facts), facts.policy, 'that data is lost'),
+    ...markingScratch(losses),
+    givingUp(foldersAtRisk(facts, losses), facts.policy, 'that data is lost'),
   ]
   return [withRemedies(refusal('dataLost', 'cluster', `a drain would lose the data of ${all}`), remedies)]
 }

@@ -55,7 +55,7 @@ describeRollout('noderoll drain in an empty folder', {}, (bed) => {
     expect([refused.code, asked.code]).toEqual([3, 2])
     for (const part of [
       /default\/cache.*--accept-data-loss default\/cache/,
-      /default\/debug.*--force/,
+      /default\/debug.*--accept-data-loss default\/debug/,
       /name db with --accept-data-loss/,
     ])
       expect(refused.text).toMatch(part)
