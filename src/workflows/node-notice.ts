@@ -3,6 +3,7 @@ import { continueAsNew, isCancellation, setCurrentDetails, setHandler } from '@t
 import { type Failed, failedOf, failure } from '../api/failures.ts'
 import { waitingSignal } from '../api/messages.ts'
 import { LONGEST_EVENT_SECONDS, type NoticeHarm, type NoticeJob, type NoticeResult } from '../api/notices.ts'
+import { union } from '../core/model/change.ts'
 import { LEAD_SECONDS, needsDrain } from '../core/model/notice.ts'
 import { drainEndsAtMs } from '../core/notices/notice-drain.ts'
 import { sayNames } from '../core/text/lists.ts'
@@ -48,7 +49,7 @@ async function prepare(job: NoticeJob): Promise<Prepared> {
   let harm: NoticeHarm = {}
   for (let round = 1; ; round++) {
     const { kind: drain, returning, ...found } = await step('drainAnnouncedNode', options, timed)
-    harm = { ...found, ...harm }
+    harm = joined(harm, found)
     if (drain === 'withdrawn') return { drain, ...harm }
     if (harm.staying) return { drain, ...harm, whyNotApproved: `pod ${sayNames(harm.staying)} stays with its data` }
     const approval = await step('approveNotice', options, { ...timed, returning })
@@ -56,6 +57,11 @@ async function prepare(job: NoticeJob): Promise<Prepared> {
     if (approval.kind === 'withheld') return { drain, ...harm, whyNotApproved: approval.why }
     if (round === MOST_ROUNDS) throw failure('DrainBlocked', `${job.nodeName} did not stay empty: ${approval.why}`)
   }
+}
+
+function joined(earlier: NoticeHarm, later: NoticeHarm): NoticeHarm {
+  const [a, b] = [earlier.lost, later.lost]
+  return { ...earlier, ...later, ...(a && b && { lost: { data: union(a.data, b.data), pods: union(a.pods, b.pods) } }) }
 }
 
 async function returnToService(job: NoticeJob, wasWithdrawn: boolean): Promise<NoticeResult['node']> {

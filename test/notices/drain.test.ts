@@ -98,7 +98,11 @@ describeRollout('the drain for a notice', {}, (bed) => {
 
     const handle = await azure.workflowOf(azure.events.raise('Preempt', [VM]))
 
-    expect(await handle.result()).toEqual({ drain: 'drained', node: 'deleted' })
+    expect(await handle.result()).toEqual({
+      drain: 'drained',
+      node: 'deleted',
+      lost: { data: [], pods: ['default/late'] },
+    })
     expect(azure.podsAtApprovals).toEqual([[]])
   })
 

@@ -6,6 +6,7 @@ import { BUDGETS, podsOf } from '../support/rollout/batch-pods.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { onlyW1OutOfDate } from '../support/rollout/drain-story.ts'
 import { allowStartFirst } from '../support/rollout/start-first-role.ts'
+import { beforeNth } from '../support/rollout/step-hook.ts'
 import { DEPLOYMENTS, serving } from '../support/rollout/workloads.ts'
 import { waitUntil } from '../support/wait.ts'
 
@@ -61,7 +62,14 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
   })
 
   it('auto leaves the pod as it was if its budget also allows no eviction', async () => {
-    await deployWithFullQuota({ minAvailable: 1 })
+    const { api } = bed.kube
+    await deployWithFullQuota({ maxUnavailable: 1 })
+    // The plan would refuse this budget.
+    beforeNth(bed, 'drainNode', 1, async () => {
+      await api.ok('PATCH', `${BUDGETS}/shop`, { spec: { minAvailable: 1, maxUnavailable: null } })
+      const isStrict = async () => (await api.ok('GET', `${BUDGETS}/shop`)).status.desiredHealthy === 1
+      await waitUntil(isStrict, { for: 'the stricter budget' })
+    })
     const read = async () =>
       (await serving(bed.kube.api, 'shop')).map(({ metadata }) => [metadata.uid, metadata.labels, metadata.annotations])
     const before = await read()

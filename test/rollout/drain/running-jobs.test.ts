@@ -9,7 +9,7 @@ import { serving } from '../../support/rollout/workloads.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 describeRollout('a running job', {}, (bed) => {
-  it('is named in the plan, with the setting that lets it finish', async () => {
+  it('is named in the plan, with the pattern that gives up an idle runner', async () => {
     const { api } = bed.kube
     await bed.startCluster({ workers: 2 })
     const owner = { apiVersion: 'ci.example.com/v1', kind: 'Runner', name: 'build-7', uid: crypto.randomUUID() }
@@ -19,16 +19,16 @@ describeRollout('a running job', {}, (bed) => {
     })
     await waitUntil(async () => (await serving(api, 'runner')).length === 1, { for: 'the job' })
     await bed.startWorker()
-    const impactOf = async (drain: object) => {
-      const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain, batchTimeout: '20m' })
+    const impactOf = async (workloads: string[]) => {
+      const spec = bed.spec({ pools: { worker: { offering: 'large' } }, acceptDataLoss: { workloads } })
       const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
       return plan.impact
     }
 
-    expect(await impactOf({})).toEqual([
-      expect.stringMatching(/default\/build-7 on w-1 runs a job.*drain.waitCompleted/),
+    expect(await impactOf([])).toEqual([
+      expect.stringMatching(/default\/build-7 on w-1 runs a job.*will wait.*--accept-data-loss 'default\/build-\*'/),
     ])
-    expect(await impactOf({ waitCompleted: [{ matchLabels: { app: 'runner' } }] })).toEqual([])
+    expect(await impactOf(['default/build-*'])).toEqual([expect.stringContaining('will end that job')])
   })
 
   it('may finish if it has no controller, and the plan predicts no failure', async () => {
