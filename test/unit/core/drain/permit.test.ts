@@ -98,6 +98,7 @@ describe('a volume that ends with its pod', () => {
     '/var/jenkins_home',
     '/prometheus',
     '/qdrant/storage',
+    '/qdrant/snapshots',
   ])('has data at %s, which an init container only prepares', (path) => {
     expect(atRisk(podWith(EMPTY_DIR, path, { isPrepared: true, beside: CLAIM }))).toEqual([path])
   })
