@@ -2,7 +2,15 @@ import { podVerdict } from '../drain/filters.ts'
 import { asFolder, givingUp, nameToAccept } from '../drain/loss-names.ts'
 import { filesAmong, namesToAccept, unaccepted } from '../drain/permit.ts'
 import { tiedPods } from '../drain/ties.ts'
-import { dataIn, hostPathsOf, markedFolders, type PodData, sayData, whatEnds } from '../drain/what-ends.ts'
+import {
+  dataIn,
+  hostPathsOf,
+  markedFolders,
+  type PodData,
+  type PodHarm,
+  sayData,
+  whatEnds,
+} from '../drain/what-ends.ts'
 import type { Effect } from '../findings/effects.ts'
 import { type Finding, refusal, withRemedies } from '../findings/finding.ts'
 import { type Remedy, risky } from '../findings/remedy.ts'
@@ -22,13 +30,13 @@ interface Loss {
   readonly isEvicted: boolean
   readonly lost: readonly PodData[]
   readonly unaccepted: readonly PodData[]
-  /** What gives up that data. A pod without a controller needs its whole name. */
-  readonly names: readonly string[]
+  /** Also those that are no files. */
+  readonly harms: readonly PodHarm[]
 }
 
 const MOST_WORKLOADS = 20
 
-function lossesOf(facts: DataFacts): Loss[] {
+function lossesOf(facts: DataFacts): IteratorObject<Loss> {
   const mayHold = (pod: PodRecord): boolean => pod.emptyDir || !!pod.ephemeralPaths || hostPathsOf(pod).length > 0
   const pods = facts.pods.filter((pod) => facts.drains.has(pod.nodeName ?? '') && mayHold(pod))
   const tied = new Set(
@@ -37,31 +45,37 @@ function lossesOf(facts: DataFacts): Loss[] {
       facts.nodes,
     ),
   )
-  return pods.map((pod) => {
+  return pods.values().map((pod) => {
     const verdict = podVerdict(pod, facts.policy, facts)
     const isEvicted =
       !belongsToNode(pod) && (verdict.kind === 'evict' || (verdict.kind === 'refuse' && verdict.cause === 'data'))
     const fate = { ...facts.drains.get(pod.nodeName ?? ''), isEvicted, moves: isEvicted && !tied.has(pod) }
     const harms = unaccepted(pod, fate, facts.policy)
-    const files = filesAmong(harms)
-    const names = files.length > 0 ? namesToAccept(pod, harms) : []
-    return { pod, isEvicted, lost: dataIn(whatEnds(pod, fate)), unaccepted: files, names }
+    return { pod, isEvicted, lost: dataIn(whatEnds(pod, fate)), unaccepted: filesAmong(harms), harms }
   })
 }
 
+/** Keeps one of the pods that are alike, because a large cluster has little memory to spare. */
+function refusedLosses(facts: DataFacts): Loss[] {
+  const distinct = new Map<string, Loss>()
+  for (const one of lossesOf(facts))
+    if (one.unaccepted.length > 0) distinct.set(nameToAccept(one.pod) + JSON.stringify(one.harms), one)
+  return [...distinct.values()]
+}
+
 /** Returns the data that the drains would lose and that nobody has given up, by the name that accepts it. */
-export function dataAtRisk(facts: DataFacts, losses = lossesOf(facts)): Map<string, PodData[]> {
+export function dataAtRisk(facts: DataFacts, losses = refusedLosses(facts)): Map<string, PodData[]> {
   return groupPairs(losses.flatMap(({ pod, unaccepted }) => unaccepted.map((one) => [nameToAccept(pod), one] as const)))
 }
 
 /** Returns the names that give up this data, and nothing else. */
-export function foldersAtRisk(facts: DataFacts, losses = lossesOf(facts)): string[] {
-  return union(losses.flatMap(({ names }) => names))
+export function foldersAtRisk(facts: DataFacts, losses = refusedLosses(facts)): string[] {
+  return union(losses.flatMap(({ pod, harms }) => namesToAccept(pod, harms)))
 }
 
 /** One refusal has all names, so that one step gets past it. */
 export function dataRefusal(facts: DataFacts): Finding[] {
-  const losses = lossesOf(facts)
+  const losses = refusedLosses(facts)
   const atRisk = dataAtRisk(facts, losses)
   if (atRisk.size === 0) return []
   const all = sayNames(
@@ -97,7 +111,10 @@ function accepted(facts: ImpactFacts, place: PodData['place']): Pick<Effect, 'su
     const hasScratch = place === 'emptyDir' ? pod.emptyDir : place === 'ephemeral volume' && !!pod.ephemeralPaths
     return lost.some((one) => one.place === place) || (hasScratch && isEvicted && !pod.runsToEnd && !isFinished(pod))
   }
-  const losses = lossesOf(facts).filter((one) => one.unaccepted.length === 0 && hasPlace(one))
+  const losses = lossesOf(facts)
+    .filter((one) => one.unaccepted.length === 0 && hasPlace(one))
+    .map(({ pod, lost }) => ({ pod, lost }))
+    .toArray()
   return [...groupBy(losses, ({ pod }) => workloadOf(pod) ?? `pod ${podName(pod)}`)].map(([subject, own]) => {
     const volumes = [
       ...new Set(own.flatMap(({ lost }) => lost.flatMap((one) => (one.place === place ? one.path : [])))),
