@@ -76,7 +76,7 @@ export async function readImpact(
   const findShortages = spec.job?.undo ? undoShortageWarnings : shortageFindings
   const shortages = await withPauses(step.attempt, findShortages(room, resizes))
   // Each pod can have a finding, and so many are too many for the arguments of a call.
-  const effects = await asSlice(step.attempt, () => firstOfEachReason(planImpact(all, trial)))
+  const effects = firstOfEachReason(await withPauses(step.attempt, planImpact(all, trial)))
   return {
     ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
     ...(all.stopped?.size && { stopsWriters: true }),

@@ -30,7 +30,7 @@ function planWith(pods: readonly PodRecord[], more: Partial<ImpactFacts> = {}) {
     ...more,
   }
   const resize = planFor({ members: [aWorker('w-1')], pools: [asking('worker', LARGE)] })
-  const plan = { ...resize, ...listsOf(planImpact(facts, withoutPauses(tryDrains(facts)))) }
+  const plan = { ...resize, ...listsOf(withoutPauses(planImpact(facts, withoutPauses(tryDrains(facts))))) }
   return {
     text: stripVTControlCharacters(planText(plan)),
     question: planQuestion(plan, 'kube-system'),

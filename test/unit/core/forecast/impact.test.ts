@@ -63,7 +63,7 @@ function impactOf(
     obstacles: new Map(),
     ...more,
   }
-  return listsOf(planImpact(facts, withoutPauses(tryDrains(facts)))).impact
+  return listsOf(withoutPauses(planImpact(facts, withoutPauses(tryDrains(facts))))).impact
 }
 
 describe('the impact of a plan', () => {

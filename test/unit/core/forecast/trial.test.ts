@@ -29,7 +29,7 @@ function planOf(pods: PodRecord[], drain: PlannedDrain, more: Partial<ImpactFact
     ...more,
   }
   const trial = withoutPauses(tryDrains(facts))
-  return { trial, findings: planImpact(facts, trial).filter(({ code }) => code !== 'runsTwice') }
+  return { trial, findings: withoutPauses(planImpact(facts, trial)).filter(({ code }) => code !== 'runsTwice') }
 }
 
 it.each<[string, PodRecord[], PlannedDrain, string[], Partial<ImpactFacts>?]>([
