@@ -1,6 +1,7 @@
 // What `noderoll drain` would say before its first cordon. These are the functions of its plan.
 
 import { rolesIn } from '../cluster/drain-roles.ts'
+import { quorumRefusals } from '../cluster/quorum.ts'
 import { NO_LOSS } from '../drain/permit.ts'
 import type { VolumeRecord } from '../drain/volumes.ts'
 import { type Finding, isRefusal } from '../findings/finding.ts'
@@ -39,7 +40,8 @@ export function beforeCordon(drain: NodeDrain, facts: ImpactFacts): { findings: 
     ...claims.map((one) => claimVerdict(one, undefined)),
     ...homelessRefusals(during, trial),
     ...thirdPool(during),
-    ...endlessHarms(during, trial),
+    // For a plain drain, the findings of its nodes show the other refusals.
+    ...(drain.to === undefined ? quorumRefusals(during.nodes, [...drains.keys()], drain) : endlessHarms(during, trial)),
   ]
   return { findings, after: trial.after }
 }

@@ -2,7 +2,7 @@ import { endlessHarms } from '../forecast/endless-harm.ts'
 import type { ImpactFacts } from '../forecast/impact-facts.ts'
 import { dataAtRisk } from '../forecast/lost-files.ts'
 import { withoutKind } from '../model/workload-state.ts'
-import type { Found } from './report.ts'
+import { CODES, type Found } from './report.ts'
 import type { TwoDrains } from './two-drains.ts'
 
 /** The forecast lets each pod go, as kubectl does. These facts have noderoll's defaults, which give up nothing. */
@@ -13,9 +13,13 @@ export function withDefaults(facts: ImpactFacts): ImpactFacts {
 /** Asks the functions of the plan at which findings noderoll refuses to begin. */
 export function withRefusals(found: readonly Found[], { noderoll, trial }: TwoDrains): Found[] {
   const facts = withDefaults(noderoll)
+  // Each question looks at all pods, so it needs a finding that it can concern.
+  const has = (codes: readonly string[]): boolean => found.some(({ code }) => codes.includes(code))
+  const atRisk = has(['dataLeftBehind', 'emptyDirErased']) ? [...dataAtRisk(facts).keys()] : []
+  const harms = has([...CODES.block, 'podNotRecreated']) ? endlessHarms(facts, trial) : []
   const refused = new Set([
-    ...[...dataAtRisk(facts).keys()].flatMap((name) => [`dataLeftBehind ${name}`, `emptyDirErased ${name}`]),
-    ...endlessHarms(facts, trial).map(
+    ...atRisk.flatMap((name) => [`dataLeftBehind ${name}`, `emptyDirErased ${name}`]),
+    ...harms.map(
       ({ code, subject }) => `${code === 'podRefused' ? 'podWithoutController' : code} ${withoutKind(subject)}`,
     ),
   ])
