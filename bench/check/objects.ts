@@ -126,12 +126,15 @@ function volumeOf({ name, rule, home }: RandomApp): { readonly accessModes: stri
 
 async function createVolume(api: KubeApi, name: string, source: { readonly accessModes: string[] }): Promise<void> {
   const shared = { accessModes: source.accessModes, storageClassName: 'by-hand' }
+  const spec = { ...shared, volumeName: name, resources: { requests: { storage: 1 } } }
+  const finalizers = ['kubernetes.io/pvc-protection']
+  const claim = await api.ok('POST', CLAIMS, { metadata: { name, finalizers }, spec })
+  // Without the UID, a real controller that comes late finds the bound claim Lost, for good.
+  const claimRef = { namespace: 'default', name, uid: claim.metadata.uid }
   await api.ok('POST', VOLUMES, {
     metadata: { name },
-    spec: { ...shared, ...source, claimRef: { namespace: 'default', name }, capacity: { storage: 1 } },
+    spec: { ...shared, ...source, claimRef, capacity: { storage: 1 } },
   })
-  const spec = { ...shared, volumeName: name, resources: { requests: { storage: 1 } } }
-  await api.ok('POST', CLAIMS, { metadata: { name, finalizers: ['kubernetes.io/pvc-protection'] }, spec })
   // The embedded Kubernetes binds no claim.
   const bound = { metadata: { annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } } }
   await api.ok('PATCH', `${CLAIMS}/${name}`, bound)

@@ -123,10 +123,11 @@ export class SteppedCluster {
   async settle(): Promise<void> {
     let [last, sinceMs] = ['', 0]
     const isQuiet = async (): Promise<boolean> => {
-      const [pods, budgets] = await Promise.all([this.pods(), this.#api.list(BUDGETS)])
+      const [pods, budgets, claims] = await Promise.all([this.pods(), this.#api.list(BUDGETS), this.#api.list(CLAIMS)])
       await Promise.all(pods.map((pod) => this.#run(pod, pods)))
-      const versions = [...pods, ...budgets].map(({ metadata }) => metadata.resourceVersion).join()
-      if (versions !== last || !this.#isComplete(pods, budgets)) [last, sinceMs] = [versions, performance.now()]
+      const versions = [...pods, ...budgets, ...claims].map(({ metadata }) => metadata.resourceVersion).join()
+      const isComplete = this.#isComplete(pods, budgets) && claims.every(({ status }) => status.phase === 'Bound')
+      if (versions !== last || !isComplete) [last, sinceMs] = [versions, performance.now()]
       return performance.now() - sinceMs > QUIET_MS[pods.every(({ spec }) => spec.nodeName) ? 'usual' : 'withPending']
     }
     await waitUntil(isQuiet, { for: 'the cluster to settle', everyMs: 80 })
