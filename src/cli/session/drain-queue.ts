@@ -15,6 +15,8 @@ import { createOutput, type Output } from '../output/output.ts'
 import type { LocalSession } from './local-session.ts'
 
 const POLL_MS = 1_000
+/** For each holder. Drains that begin together have similar options, so a soak or a long `--timeout` extends it. */
+const WAIT_SECONDS = 3_600
 
 /** A drain waits for the job that has its cluster, as in a loop of Ansible. Each other job is refused at once. */
 export class DrainQueue {
@@ -22,14 +24,13 @@ export class DrainQueue {
   readonly #cluster: string
   readonly #seconds: number
   readonly #output: Output
-  #beganMs: number | undefined
-  #said = ''
+  #awaited = { id: '', sinceMs: 0 }
 
   constructor(request: RolloutRequest, options: GlobalOptions) {
     const { job, drain } = checkRollout(request)
     this.isOn = job?.drain !== undefined
     this.#cluster = request.cluster
-    this.#seconds = drain.timeoutSeconds
+    this.#seconds = Math.max(WAIT_SECONDS, drain.timeoutSeconds) + (job?.drain?.soakSeconds ?? 0)
     this.#output = createOutput(options.output, options.knownSpec)
   }
 
@@ -39,7 +40,7 @@ export class DrainQueue {
     const folder = join(stateFolder(process.env), 'drains')
     createPrivateFolder(folder)
     return withFileLock(join(folder, `${encodeURIComponent(this.#cluster)}.lock`), command, (pid) =>
-      this.#waitFor(`another noderoll drain on this computer (process ${pid})`),
+      this.#waitFor(pid, `another noderoll drain on this computer (process ${pid})`),
     )
   }
 
@@ -49,10 +50,8 @@ export class DrainQueue {
       const lock = this.isOn ? await read() : null
       if (lock?.holder === null) return hasWaited ? 'freed' : 'free'
       if (lock === null || !(await isAlive(lock, session))) return 'held'
-      const { signOfLife, holder } = lock
-      this.#waitFor(
-        signOfLife ? sayOwner(signOfLife) : `the workflow ${parseHolder(holder ?? '')?.workflowId ?? holder}`,
-      )
+      const [{ signOfLife }, holder] = [lock, lock.holder ?? '']
+      this.#waitFor(holder, signOfLife ? sayOwner(signOfLife) : `the workflow ${parseHolder(holder)?.workflowId}`)
       await sleep(POLL_MS * (0.5 + Math.random()))
     }
   }
@@ -68,16 +67,15 @@ export class DrainQueue {
     return isStale ? this.planInTurn(plan, read, session) : report
   }
 
-  #waitFor(holder: string): void {
-    this.#beganMs ??= performance.now()
-    const time = `${sayTimeSpan(this.#seconds)} (--timeout)`
-    if (performance.now() - this.#beganMs > this.#seconds * 1000) {
-      const fix = 'Repeat the command later, or with a longer time. Nothing was changed'
-      throw new NoderollError('busy', `after ${time}, ${this.#cluster} is still locked by ${holder}. ${fix}`)
+  #waitFor(id: string, holder: string): void {
+    const time = sayTimeSpan(this.#seconds)
+    if (id !== this.#awaited.id) {
+      this.#awaited = { id, sinceMs: performance.now() }
+      this.#output.note(`noderoll: ${this.#cluster} is locked by ${holder}. Waiting up to ${time} for it to end`)
     }
-    if (holder !== this.#said)
-      this.#output.note(`noderoll: ${this.#cluster} is locked by ${holder}. Waiting for up to ${time}`)
-    this.#said = holder
+    if (performance.now() - this.#awaited.sinceMs <= this.#seconds * 1000) return
+    const fix = 'Repeat the command later, or with a longer --timeout. Nothing was changed'
+    throw new NoderollError('busy', `after ${time}, ${this.#cluster} is still locked by ${holder}. ${fix}`)
   }
 }
 

@@ -35,12 +35,11 @@ describeRollout('noderoll drain in a runbook', {}, (bed) => {
       const first = here.start(`drain w-1 ${AT_ONCE}`)
       await waitUntil(async () => (await cordonedNodes(bed)).length > 0, { for: 'the first drain', ...SLOWLY })
 
-      const impatient = await there.run('drain w-2 --yes --timeout 2s')
       const interrupted = there.start(`drain w-6 ${AT_ONCE}`)
       await waitUntil(() => interrupted.stderr.includes('Waiting'), { for: 'its wait', ...SLOWLY })
       interrupted.signal('SIGINT')
-      expect([(await interrupted.ended).code, impatient.code, await cordonedNodes(bed)]).toEqual([130, 3, ['w-1']])
-      expect(impatient.text).toMatch(/after 2s \(--timeout\), \S+ is still locked by tester on \S+ \(drain w-1\)/)
+      expect([(await interrupted.ended).code, await cordonedNodes(bed)]).toEqual([130, ['w-1']])
+      expect(interrupted.stderr).toMatch(/is locked by tester on \S+ \(drain w-1\)\. Waiting up to 1h for it to end/)
 
       const others = [here, here, there, there].map((shell, at) => shell.start(`drain w-${at + 2} ${AT_ONCE}`))
       await waitUntil(() => others.every(({ stderr }) => stderr.includes('is locked by')), { for: 'all', ...SLOWLY })
