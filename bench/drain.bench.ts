@@ -1,63 +1,77 @@
+import { parseArgs } from 'node:util'
 import { ensureHaproxy, UPGRADE } from '../scripts/programs/cluster-programs.mjs'
-import { behindBalancer } from '../test/support/cluster/load-balancer.ts'
+import { ensureCoreDns } from '../scripts/programs/coredns.mjs'
+import { ensureDatabaseImage } from '../scripts/programs/database-image.mjs'
 import { RealCluster } from '../test/support/cluster/real-cluster.ts'
 import { inOwnNetwork } from './disruption/own-network.ts'
-import { measureRequests, type Print, printer, type Run } from './disruption/requests.ts'
-import { INGRESS, placeOnFirstNode, placeWorkloads, WORKLOADS } from './disruption/workloads.ts'
-import { measureBadPatch } from './drain/bad-patch.ts'
-import { buildCommand, drainWithKubectl, drainWithNoderoll } from './drain/command.ts'
-import { requireDrained, requireReady } from './drain/end-state.ts'
+import { type Print, printer } from './disruption/requests.ts'
+import { chooseArchive } from './drain/archive.ts'
+import { installNoderoll, type Noderoll } from './drain/command.ts'
+import { FAULTS, type Fault } from './drain/faults.ts'
+import { loopWithKubectl, loopWithNoderoll } from './drain/loop.ts'
+import { drainIngress, drainWorkloads } from './drain/one-node.ts'
+import { timeUncordon } from './drain/uncordon-time.ts'
 import { sized } from './size.ts'
 
-// Drains a real node under traffic, with kubectl and with `noderoll drain`. See bench/README.md.
-const NODE = 'w-1'
-/** The first command on a computer also creates Temporal's database. */
-const RUNS = sized({ full: ['first_', ''], tiny: [''] })
+// Drains and maintains real nodes under traffic, with kubectl and with the installed archive. See bench/README.md.
+interface Case {
+  readonly kubectl?: (print: Print, cluster: RealCluster) => Promise<void>
+  readonly noderoll: (print: Print, cluster: RealCluster, noderoll: Noderoll) => Promise<void>
+}
 
-type Tool = (print: Print) => Promise<unknown>
+const CASES: Readonly<Record<string, Case>> = {
+  node: { kubectl: drainWorkloads, noderoll: drainWorkloads },
+  ingress: { kubectl: drainIngress, noderoll: drainIngress },
+  'good-patch': loopCase(),
+  'bad-network': loopCase(FAULTS.network),
+  'bad-daemonset': loopCase(FAULTS.daemonset),
+  'bad-disk': loopCase(FAULTS.disk),
+  uncordon: { noderoll: timeUncordon },
+}
 
-await inOwnNetwork(() => Promise.all([ensureHaproxy(), buildCommand()]), compare)
+const [flag, text] = [{ type: 'boolean' }, { type: 'string' }] as const
+const { values, positionals } = parseArgs({
+  options: { tool: text, archive: text, 'default-limits': flag, tiny: flag },
+  allowPositionals: true,
+})
+const names = positionals.length > 0 ? positionals : sized({ full: Object.keys(CASES), tiny: ['node', 'good-patch'] })
+const cases = names.map((name) => {
+  const one = CASES[name]
+  if (one === undefined) throw new Error(`${name} is not a valid case; use ${Object.keys(CASES).join(', ')}`)
+  return { prefix: `${name.replace('-', '_')}_`, ...one }
+})
+const { tool } = values
+if (tool !== undefined && tool !== 'kubectl' && tool !== 'noderoll')
+  throw new Error(`${tool} is not a valid tool; use kubectl or noderoll`)
 
-async function compare(): Promise<void> {
+await inOwnNetwork(install, async () => {
+  for (const { prefix, kubectl, noderoll } of cases) {
+    if (kubectl && tool !== 'noderoll') await onNewCluster(`kubectl_${prefix}`, kubectl)
+    if (tool !== 'kubectl')
+      await onNewCluster(prefix, async (print, cluster) => noderoll(print, cluster, await installNoderoll(cluster)))
+  }
+})
+
+async function install(): Promise<void> {
+  await Promise.all([ensureHaproxy(), ensureCoreDns(), ensureDatabaseImage()])
+  if (tool !== 'kubectl') await chooseArchive(values.archive)
+}
+
+function loopCase(fault?: Fault): Case {
+  return {
+    kubectl: (print, cluster) => loopWithKubectl(print, cluster, fault),
+    noderoll: (print, cluster, noderoll) => loopWithNoderoll(print, cluster, noderoll, fault),
+  }
+}
+
+async function onNewCluster(prefix: string, measure: NonNullable<Case['kubectl']>): Promise<void> {
   const cluster = await RealCluster.start(UPGRADE)
   try {
-    const noderoll = noderollOn(cluster)
-    const kubectl: Tool = () => drainWithKubectl(cluster, NODE)
-    let failures = 0
-    await measure('kubectl_', cluster, kubectl)
-    for (const prefix of RUNS) failures += (await measure(prefix, cluster, noderoll)).failures
-    await measureIngress('kubectl_ingress_', cluster, kubectl)
-    failures += (await measureIngress('ingress_', cluster, noderoll)).failures
-    await measureBadPatch(printer('drain', 'kubectl_bad_patch_'), cluster, (node) =>
-      drainWithKubectl(cluster, node).then(() => true),
-    )
-    const drains = async (node: string): Promise<boolean> => (await drainWithNoderoll(cluster, [node])).code === 0
-    failures += await measureBadPatch(printer('drain', 'bad_patch_'), cluster, drains)
-    if (failures > 0) throw new Error(`${failures} requests failed during noderoll drain`)
+    await measure(printer('drain', prefix), cluster)
+  } catch (error) {
+    console.error(await cluster.kubectl('get', 'pods,nodes', '--all-namespaces', '--output=wide').catch(String))
+    throw error
   } finally {
     await cluster.close()
   }
-}
-
-function noderollOn(cluster: RealCluster): Tool {
-  return async (print) => {
-    const { code, firstCordonSeconds, afterReadySeconds } = await drainWithNoderoll(cluster, [NODE])
-    if (code !== 0) throw new Error(`noderoll drain has ended with exit code ${code}`)
-    await requireDrained(cluster, [NODE])
-    await requireReady(cluster)
-    print('seconds_to_cordon', firstCordonSeconds, 's')
-    print('seconds_after_ready', afterReadySeconds, 's')
-  }
-}
-
-async function measure(prefix: string, cluster: RealCluster, tool: Tool): Promise<Run> {
-  const print = printer('drain', prefix)
-  await placeWorkloads(cluster)
-  return measureRequests(print, cluster, WORKLOADS, () => tool(print))
-}
-
-async function measureIngress(prefix: string, cluster: RealCluster, tool: Tool): Promise<Run> {
-  const print = printer('drain', prefix)
-  await placeOnFirstNode(cluster, [INGRESS])
-  return behindBalancer(cluster, INGRESS, () => measureRequests(print, cluster, [INGRESS], () => tool(print)))
 }

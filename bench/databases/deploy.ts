@@ -7,9 +7,9 @@ import { serverOf } from './servers.ts'
 
 const PODS = '/api/v1/namespaces/default/pods'
 
-export async function deployDatabases(cluster: Cluster): Promise<void> {
+export async function deployDatabases(cluster: Cluster, databases: readonly Database[] = DATABASES): Promise<void> {
   await cluster.importImage(await ensureDatabaseImage())
-  for (const host of cluster.nodes) await host.run(`install -d -o ${DATABASE_UID} ${DATABASES.map(folderOf).join(' ')}`)
+  for (const host of cluster.nodes) await host.run(`install -d -o ${DATABASE_UID} ${databases.map(folderOf).join(' ')}`)
   await cluster.kubectl(
     'create',
     'role',
@@ -18,9 +18,9 @@ export async function deployDatabases(cluster: Cluster): Promise<void> {
     '--resource=pods,configmaps',
   )
   await cluster.kubectl('create', 'rolebinding', 'patroni', '--role=patroni', '--serviceaccount=default:default')
-  await cluster.createObjects(DATABASES.flatMap((database) => objectsOf(database, serverOf(database))))
-  await Promise.all(DATABASES.map((database) => addOtherInstances(cluster, database)))
-  const broken = await brokenInstances(cluster, PATIENTLY.timeoutMs)
+  await cluster.createObjects(databases.flatMap((database) => objectsOf(database, serverOf(database))))
+  await Promise.all(databases.map((database) => addOtherInstances(cluster, database)))
+  const broken = await brokenInstances(cluster, PATIENTLY.timeoutMs, databases)
   if (broken.length > 0) throw new Error(`these instances did not start: ${broken.join(', ')}`)
 }
 
@@ -32,8 +32,12 @@ async function addOtherInstances(cluster: Cluster, { name, kind, nodes }: Databa
 }
 
 /** Returns the instances that do not work within this time. It asks each one, because a pod without a probe is always Ready. */
-export async function brokenInstances(cluster: Cluster, timeoutMs: number): Promise<string[]> {
-  const instances = DATABASES.flatMap((database) =>
+export async function brokenInstances(
+  cluster: Cluster,
+  timeoutMs: number,
+  databases: readonly Database[] = DATABASES,
+): Promise<string[]> {
+  const instances = databases.flatMap((database) =>
     database.nodes.map((_, index) => ({ name: `${database.name}-${index}`, ...serverOf(database).readiness })),
   )
   const waits = instances.map(({ name, port, path }) => {

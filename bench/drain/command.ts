@@ -9,6 +9,10 @@ import type { KubeObject } from '../../simulation/kube-api.ts'
 import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.ts'
 import { watchLoop } from '../../simulation/kubelets/watch-loop.ts'
 import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import { installArchive } from './archive.ts'
+
+/** Runs the command as an administrator, and returns its exit code. It starts its own Temporal. */
+export type Noderoll = (args: readonly string[]) => Promise<number | null>
 
 export interface Drained {
   readonly code: number | null
@@ -22,13 +26,41 @@ export function buildCommand(): Promise<string> {
   return run(process.execPath, ['scripts/build.mjs'], { cwd: ROOT })
 }
 
-/** Runs the built `noderoll drain --yes`, which starts its own Temporal. The times come from a watch. */
-export async function drainWithNoderoll(cluster: RealCluster, args: readonly string[]): Promise<Drained> {
-  const { api, hosts, kubeconfig } = cluster
-  const home = join(hosts.folder, 'user')
-  await mkdir(home, { recursive: true })
-  const env = { PATH: process.env.PATH, HOME: home, KUBECONFIG: kubeconfig, TEMPORAL_CLI: await ensureTemporalCli() }
+const homeOf = ({ hosts }: RealCluster): string => join(hosts.folder, 'user')
 
+export async function installNoderoll(cluster: RealCluster): Promise<Noderoll> {
+  const program = await installArchive(homeOf(cluster))
+  return (args) => runAsUser(cluster, program, args, {})
+}
+
+function builtNoderoll(cluster: RealCluster): Noderoll {
+  return async (args) =>
+    runAsUser(cluster, process.execPath, [join(ROOT, 'dist/cli/main.js'), ...args], {
+      TEMPORAL_CLI: await ensureTemporalCli(),
+    })
+}
+
+async function runAsUser(
+  cluster: RealCluster,
+  program: string,
+  args: readonly string[],
+  more: NodeJS.ProcessEnv,
+): Promise<number | null> {
+  const home = homeOf(cluster)
+  await mkdir(home, { recursive: true })
+  const env = { PATH: process.env.PATH, HOME: home, KUBECONFIG: cluster.kubeconfig, ...more }
+  const child = spawn(program, args, { cwd: home, env, stdio: ['ignore', process.stderr, process.stderr] })
+  const [code] = await once(child, 'close')
+  return code
+}
+
+/** Runs `noderoll drain --yes`. The times come from a watch. */
+export async function drainWithNoderoll(
+  cluster: RealCluster,
+  args: readonly string[],
+  noderoll: Noderoll = builtNoderoll(cluster),
+): Promise<Drained> {
+  const { api } = cluster
   let [cordonedAt, readyAt] = [Number.NaN, Number.NaN]
   const seeNode = ({ spec }: KubeObject): void => {
     if (spec.unschedulable && Number.isNaN(cordonedAt)) cordonedAt = performance.now()
@@ -46,12 +78,7 @@ export async function drainWithNoderoll(cluster: RealCluster, args: readonly str
   const loops = [watch('/api/v1/nodes', seeNode), watch(path, seePod)]
 
   const startedAt = performance.now()
-  const child = spawn(process.execPath, [join(ROOT, 'dist/cli/main.js'), 'drain', ...args, '--yes'], {
-    cwd: home,
-    env,
-    stdio: ['ignore', process.stderr, process.stderr],
-  })
-  const [code] = await once(child, 'close').finally(() => stop.abort())
+  const code = await noderoll(['drain', ...args, '--yes']).finally(() => stop.abort())
   const endedAt = performance.now()
   await Promise.all(loops)
   return { code, firstCordonSeconds: (cordonedAt - startedAt) / 1000, afterReadySeconds: (endedAt - readyAt) / 1000 }
