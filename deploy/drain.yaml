@@ -1,9 +1,9 @@
-# An account that is enough for `noderoll drain`. It reads no Secret, and can neither create a pod nor delete one
-# against its PodDisruptionBudget. To grant the same rights to people, add their Group to each list of `subjects`.
+# An account for `noderoll drain` and `noderoll uncordon`. It reads no Secret, and can neither create a pod nor delete
+# one against its PodDisruptionBudget. To grant the same rights to people, add their Group to each list of `subjects`.
 #
 #   kubectl apply -f records.yaml -f drain.yaml
 #
-# A move tests the network of its new nodes, and ends with a doubt if it cannot. So also apply test-pod.yaml for it.
+# An uncordon and a move test the network of nodes with a pod. So also apply test-pod.yaml for them.
 # With `--records-namespace`, create records.yaml and the Role noderoll-drain-records in that namespace.
 apiVersion: v1
 kind: ServiceAccount
@@ -53,6 +53,24 @@ metadata:
   name: noderoll-drain-records
   namespace: kube-system
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: noderoll-drain-records }
+subjects:
+  - { kind: ServiceAccount, name: noderoll-drain, namespace: kube-system }
+---
+# For an uncordon: a renewal of its Lease proves that the kubelet of a node is alive.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: noderoll-drain-node-leases
+  namespace: kube-node-lease
+rules:
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: noderoll-drain-node-leases
+  namespace: kube-node-lease
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: noderoll-drain-node-leases }
 subjects:
   - { kind: ServiceAccount, name: noderoll-drain, namespace: kube-system }
 ---

@@ -1,5 +1,5 @@
 # Allows noderoll to run its test pod (`verify.testPod`). With Helm, set the value `testPod` instead.
-# It also serves the account of drain.yaml, for a move.
+# It also serves the account of drain.yaml, for an uncordon or a move.
 # A client that creates pods can read each Secret of their namespace. So keep this namespace empty.
 apiVersion: v1
 kind: Namespace

@@ -18,6 +18,8 @@ export interface VerifyJob extends NodeJob, Pick<RolloutSpec, 'workloads'> {
   readonly formerPeers?: Offer
   /** In an undo, a failed test pod only causes a warning. */
   readonly isUndo?: true
+  /** Set if any other node may have had the same maintenance. Their faults then excuse nothing. */
+  readonly knowsNoUnchanged?: true
 }
 
 export interface VerifiedNode extends Pick<NodeRecord, 'name' | 'bootId'> {

@@ -10,4 +10,4 @@ if (basename(process.env.NODEROLL_STARTED_AS ?? process.argv[1] ?? '') === 'kube
   spellCommands((command) => `kubectl noderoll ${command}`)
 
 const argv = withCommandFirst(process.argv)
-await runProgram(createProgram, argv.includes('drain') ? withPlainSwitches(argv) : argv)
+await runProgram(createProgram, argv.includes('drain') || argv.includes('uncordon') ? withPlainSwitches(argv) : argv)

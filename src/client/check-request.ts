@@ -7,6 +7,7 @@ import { parseRollout, parseTarget } from '../spec/parse.ts'
 import type { Parsed } from '../spec/read.ts'
 import { sayProblems } from '../spec/say-problems.ts'
 import type { DrainRequest, RolloutRequest } from '../spec/schema.ts'
+import { parseUncordon } from '../spec/uncordon.ts'
 import { NoderollError } from './noderoll-error.ts'
 
 export { withOnlyNodes }
@@ -18,6 +19,10 @@ export function checkRollout(request: unknown, source?: Document): RolloutSpec {
 
 export function checkNewRollout(request: unknown): RolloutSpec {
   return valid(parseNewRollout(request), undefined)
+}
+
+export function checkUncordon(request: unknown, source?: Document): RolloutSpec {
+  return valid(parseUncordon(request), source)
 }
 
 /** The fields of a spec that define how noderoll reaches a cluster. */

@@ -9,6 +9,7 @@ export const WORKFLOW = {
   status: 'clusterStatus',
   release: 'releaseCluster',
   accept: 'acceptFailure',
+  uncordon: 'uncordonNodes',
 } as const
 
 /** By default, all rollouts of a cluster have the same workflow id. So Temporal refuses a second running rollout. */

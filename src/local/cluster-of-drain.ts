@@ -10,7 +10,7 @@ import { selectionRefusals } from '../core/goals/drain.ts'
 import { parseHolder } from '../core/model/holder.ts'
 import type { NodeDrain } from '../core/model/node-drain.ts'
 import type { KubernetesAccess } from '../core/model/spec.ts'
-import { drainRightsRefusals } from '../ports/drain-rights.ts'
+import { drainRightsRefusals, uncordonRightsRefusals } from '../ports/drain-rights.ts'
 import { PortError } from '../ports/errors.ts'
 import { ContextConfig } from '../providers/kubernetes/kubeconfig/context-config.ts'
 import { loadKubeConfig } from '../providers/kubernetes/kubeconfig/kubeconfig.ts'
@@ -55,14 +55,17 @@ export interface ClusterOfDrain {
   readonly cluster: string
 }
 
-/** Throws if `drain` could not begin. */
-export function clusterOfDrain(kubernetes: unknown, drain?: NodeDrain): Promise<ClusterOfDrain> {
+/** Throws if `job` could not begin. */
+export function clusterOfDrain(kubernetes: unknown, job?: NodeDrain | 'uncordon'): Promise<ClusterOfDrain> {
+  const drain = job === 'uncordon' ? undefined : job
   const access = kubernetesField.parse(kubernetes)
   const config = configOf(access)
-  if (drain && config instanceof ContextConfig && config.isUnverified) process.stderr.write(`noderoll: ${UNVERIFIED}\n`)
+  if (job && config instanceof ContextConfig && config.isUnverified) process.stderr.write(`noderoll: ${UNVERIFIED}\n`)
   return readCluster(access, async (connections, signal) => {
     const { cluster, records } = connections
-    if (drain) refuse('refused', await drainRightsRefusals(connections, access.namespace, signal))
+    if (drain)
+      refuse('refused', await drainRightsRefusals(connections, access.namespace, signal, JSON.stringify(access)))
+    if (job === 'uncordon') refuse('refused', await uncordonRightsRefusals(connections, access.namespace, signal))
     const [record, lease] = await Promise.all([records.read(signal), records.lease(signal)])
     // An unfinished drain may have lost its nodes since, and the plan names any other holder.
     if (drain && lease.value.holder === null) {

@@ -49,6 +49,7 @@ export class Signatures {
   /** The signed input of a plan is also a spec. So the workflows that change something need an id of their own kind. */
   allows(workflowType: string | undefined, workflowId: string): boolean {
     if (workflowType === WORKFLOW.release) return workflowId.startsWith('cluster-release/')
+    if (workflowType === WORKFLOW.uncordon) return workflowId.startsWith('noderoll-uncordon/')
     return workflowType !== WORKFLOW.rollout || this.#trusted.has(workflowId) || existsSync(this.#fileOf(workflowId))
   }
 

@@ -13,7 +13,7 @@ import { avoidedAmong } from '../../core/marks/avoid.ts'
 import { clearMarksChange } from '../../core/marks/marks.ts'
 import { backToQuarantineChange } from '../../core/marks/quarantine.ts'
 import { isInSight, union } from '../../core/model/change.ts'
-import { drainMarkOf, isKeptForDoubt } from '../../core/model/drain-mark.ts'
+import { isKeptForDoubt } from '../../core/model/drain-mark.ts'
 import { isSameRollout } from '../../core/model/holder.ts'
 import { hasNoMachines } from '../../core/model/node-drain.ts'
 import type { PoolSettings } from '../../core/model/pool.ts'
@@ -34,7 +34,7 @@ import { removeStoppedPods } from '../drain/stopped-pods.ts'
 import { noteLastPatch } from '../monitoring/note-last-patch.ts'
 import { avoidAfterRollout } from '../node/avoid-nodes.ts'
 import { allEnded, changeNode } from '../node/change-node.ts'
-import { endDrains } from '../node/end-drains.ts'
+import { endDrains, hasDrainMarks } from '../node/end-drains.ts'
 import { readApplications } from '../rescue/read-applications.ts'
 import { defineStep, type Step } from '../run/define-step.ts'
 import { normal } from '../run/node-events.ts'
@@ -153,7 +153,7 @@ export const lookForRelease = defineStep<'lookForRelease'>(
     const needed =
       lease.value.holder !== null ||
       decided.some(({ decision }) => decision.kind === 'giveBack') ||
-      facts.nodes.some((node) => node.isAvoided || drainMarkOf(node) || backToQuarantineChange(node) !== null) ||
+      facts.nodes.some((node) => node.isAvoided || hasDrainMarks(node) || backToQuarantineChange(node) !== null) ||
       (facts.record.version !== null && isUnfinished(stored, wanted)) ||
       (await detachedPods(step)).length > 0 ||
       (await step.connections.cluster.testPods.left(step.attempt.signal)).length > 0

@@ -45,8 +45,9 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
   // One of many checks would meet a short fault on another node. The last check alone hardly does.
   const hiccupSeconds = step.attempt.sinceScheduledMs() >= limits.verifySeconds * 1000 ? 0 : startSeconds / 2
   const real = [...others, ...(await realLosses(reader, faults.filter(isLoss), offer, now))]
+  const verified = { offer, node, startSeconds, hiccupSeconds, knowsNoUnchanged: job.knowsNoUnchanged === true }
   for (const fault of await withoutExempt(step, reader, job, real, now.pods)) {
-    const excuse = hasWaited ? await excuseOf(step, reader, fault, { offer, node, startSeconds, hiccupSeconds }) : null
+    const excuse = hasWaited ? await excuseOf(step, reader, fault, verified) : null
     if (excuse !== null) warnings.add(excuse)
     else left.push(fault)
   }

@@ -1,3 +1,4 @@
+import type { PodRecord } from '../../core/model/pods.ts'
 import type { RolloutSpec } from '../../core/model/spec.ts'
 import type { Running } from '../../core/offer/offer-of-node.ts'
 import { byWorkload, isDaemonSet, workloadPolicy } from '../../core/workloads/workload.ts'
@@ -9,8 +10,9 @@ export async function readRunning(
   reader: WorkloadReader,
   spec: Pick<RolloutSpec, 'workloads'>,
   nodeName: string | null,
+  known?: readonly PodRecord[],
 ): Promise<Running> {
-  const pods = nodeName === null ? [] : await reader.podsOn(nodeName)
+  const pods = known ?? (nodeName === null ? [] : await reader.podsOn(nodeName))
   const found = await inParallel([...byWorkload(pods).keys()].filter(isDaemonSet), READS_AT_ONCE, async (id) => {
     const workload = await reader.workload(id)
     return workload === null ? [] : [[id, workload] as const]

@@ -7,6 +7,8 @@ noderoll check --strict --only-namespace shop --ignore shop/debug  # in CI
 noderoll drain w-1
 noderoll drain -l rack=3 --dry-run
 noderoll drain -l pool=old --to pool=new  # a move
+noderoll uncordon w-1
+noderoll uncordon -l rack=3 --reboot-wait 0
 noderoll init
 noderoll init --context prod-eu --file prod-eu.yaml
 noderoll init --program proxmox --target https://pve1:8006

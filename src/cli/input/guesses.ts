@@ -17,7 +17,7 @@ const GUESSES: Readonly<Record<string, string>> = {
   'get show describe': 'to see the state of the cluster, run: noderoll status',
   'logs history': 'to see what a rollout did, run: noderoll report',
   'unlock force-unlock': 'to clean up after a terminated rollout, run: noderoll release',
-  'cordon uncordon': 'use kubectl. To cordon and empty a node, run: noderoll drain NODE',
+  cordon: 'use kubectl. To cordon and empty a node, run: noderoll drain NODE',
   'move migrate': 'to move pods to a new pool, run: noderoll drain -l pool=old --to pool=new',
   '--disable-eviction': 'noderoll keeps every PodDisruptionBudget. If one blocks a drain, it names the ways past it',
   '--delete-local-data': 'kubectl has renamed it, too; write --delete-emptydir-data',

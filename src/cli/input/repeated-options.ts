@@ -48,7 +48,7 @@ export function wordsOfRun(options: object): string[] {
   return wordsOf(options, RUN)
 }
 
-function wordsOf(options: object, flags: Flags): string[] {
+export function wordsOf(options: object, flags: Flags): string[] {
   const values: Readonly<Record<string, unknown>> = { ...options }
   return Object.entries(flags).flatMap(([name, flag]) =>
     [values[name] ?? []].flat().flatMap((value) => (value === true ? flag : [flag, printableLine(String(value))])),

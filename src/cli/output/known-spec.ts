@@ -27,8 +27,10 @@ export class KnownSpec implements Reader {
   }
 
   /** The output then names the options of `noderoll drain` instead of the fields of a spec. */
-  speakOfDrain(): void {
-    this.#inOwnWords = inDrainOptions
+  speakOfDrain(own: Readonly<Record<string, string>> = {}): void {
+    const words = Object.entries(own)
+    this.#inOwnWords = (text) =>
+      inDrainOptions(words.reduce((said, [field, option]) => said.replaceAll(field, option), text))
   }
 
   /** For a command without a spec that shows a rollout. Its advice must suit the job of that rollout. */

@@ -10,6 +10,7 @@ import type { NodeRecord } from '../model/node.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
 import { isIncluded, type RolloutSpec } from '../model/spec.ts'
 import { isWatched } from '../offer/offer-of-node.ts'
+import { uncordoning } from '../remedies/of-uncordon.ts'
 import { isToDelete } from '../strategies/rules.ts'
 import { isServing } from '../workloads/pod-health.ts'
 import { workloadPolicy } from '../workloads/workload.ts'
@@ -47,9 +48,7 @@ export function whyKeepsPods(
 /** Returns the way out for a node that `whyKeepsPods` keeps out of the rollout. Empty for all other nodes. */
 export function cordonRemedies({ keepsTiedPod, node }: Member): Remedy[] {
   if (node === null || !keepsTiedPod) return []
-  return [
-    { kind: 'repair', text: 'uncordon the node before the next rollout', command: ['kubectl', 'uncordon', node.name] },
-  ]
+  return [{ kind: 'repair', text: 'uncordon the node before the next rollout', ...uncordoning([node.name]) }]
 }
 
 export function* cordonWarnings(members: readonly Member[]): Iterable<Finding> {

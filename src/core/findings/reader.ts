@@ -40,7 +40,7 @@ export const ANY_NODEROLL_USER: Reader = { noderoll: {} }
 
 /** A workflow that takes the same spec, with these further fields. */
 export interface WorkflowCall {
-  readonly type: 'clusterRollout' | 'acceptFailure' | 'releaseCluster'
+  readonly type: 'clusterRollout' | 'acceptFailure' | 'releaseCluster' | 'uncordonNodes'
   readonly fields?: Fields
 }
 
@@ -51,7 +51,7 @@ export function sayCommand(command: readonly string[]): string {
 /** Adds the user's spec and options to a command of noderoll. */
 export function noderollCommand(command: readonly string[], user: NoderollUser): string {
   const { connection = [], ownWorker = [] } = user
-  const file = (command[1] === 'drain' && user.forDrain) || user.file
+  const file = (['drain', 'uncordon'].includes(command[1] ?? '') && user.forDrain) || user.file
   const words = [...command]
   const at = words.indexOf('--file')
   if (file !== undefined) words.splice(at === -1 ? words.length : at, 2, ...file)

@@ -121,6 +121,8 @@ function commandsOf(
   const stock = temporal && call ? [temporalCommand(call, temporal)] : []
   const own = (words: readonly string[] | undefined): string[] =>
     words && (noderoll || stock.length === 0) ? [noderollCommand(words, noderoll ?? {}), ...stock] : stock
-  if (command === undefined || command[0] === 'noderoll') return own(command)
-  return [...[command, ...further].map((one) => sayCommand(one)), ...own(retry)]
+  if (command === undefined || (command[0] === 'noderoll' && retry === undefined)) return own(command)
+  const say = (one: readonly string[]): string =>
+    one[0] === 'noderoll' ? noderollCommand(one, noderoll ?? {}) : sayCommand(one)
+  return [...[command, ...further].map(say), ...own(retry)]
 }

@@ -15,7 +15,7 @@ import { additions, priors } from './additions.ts'
 import { clearMarksChange } from './marks.ts'
 
 /**
- * - `done`: the node stays cordoned, and keeps nothing else.
+ * - `done`: the node stays cordoned, and keeps only what its uncordon needs.
  * - `doubted`: it stays cordoned and protected.
  * - `stopped`: a maintenance keeps only its emptied nodes. A move returns all, and protects them as its way back.
  * - `reopened`: as `stopped`, but a maintenance returns all, so that failing pods can move back.

@@ -7,6 +7,7 @@ import type { WorkloadId } from './workload-state.ts'
 /** The provider of a drain. It shows each Node as a machine that always runs. */
 export const NODES_PROVIDER = 'nodes'
 /** The one pool of a drain. It has the drained nodes and the new ones. */
+export const MOST_DRAINED = 500
 export const DRAIN_POOL = 'drained nodes'
 
 /** Each selector has the syntax of kubectl. */

@@ -10,11 +10,12 @@ import { hasHarm } from '../outages/application-lines.ts'
 import { counted, sayNames } from '../text/lists.ts'
 import { capitalized } from '../text/sentences.ts'
 import { sayTimeSpan } from '../time/time-span.ts'
+import { uncordoning } from './of-uncordon.ts'
 
 const FEW_NODES = 5
 const MOST_IGNORED = 10
 const PROTECTED = 'protected from scale-down until the next job or noderoll release'
-const HAS_DATA = 'A node with local data stays protected from scale-down until noderoll release.'
+const HAS_DATA = 'A node with local data stays protected from scale-down until noderoll uncordon.'
 
 const TEXTS = {
   'After a repair': 'fix the cause, then start the same drain again',
@@ -98,15 +99,12 @@ function ignoring({ doubts = [], ignored = [], command }: DrainAccount): Remedy[
 
 function waysBackOf(drain: DrainAccount): Remedy[] {
   const { wayBack, emptied, cordoned, nodes, selector } = drain
-  const uncordon = ({ count, names }: SomeNodes): string[] => {
-    const areMany = selector !== undefined && count > FEW_NODES && count === nodes.count
-    return ['kubectl', 'uncordon', ...(areMany ? ['-l', selector] : names)]
-  }
-  if (!isMove(drain))
-    return emptied.count > 0 ? [{ kind: 'undo', ...way('To use again'), command: uncordon(emptied) }] : []
+  const uncordon = ({ count, names }: SomeNodes): ReturnType<typeof uncordoning> =>
+    uncordoning(names, count > FEW_NODES && count === nodes.count ? selector : undefined)
+  if (!isMove(drain)) return emptied.count > 0 ? [{ kind: 'undo', ...way('To use again'), ...uncordon(emptied) }] : []
   if (wayBack === undefined) return []
   const commands =
-    cordoned.count === nodes.count ? { command: uncordon(cordoned), retry: wayBack } : { command: wayBack }
+    cordoned.count === nodes.count ? { command: uncordon(cordoned).command, retry: wayBack } : { command: wayBack }
   const workflow = { ...SAME_ROLLOUT, fields: { job: { drainNodes: { selector: drain.to } } } }
   return [{ kind: 'undo', ...way('Go back'), ...commands, workflow }]
 }

@@ -2,7 +2,7 @@
 
 export const NAMES =
   'accept|agent|approve|cancel|check|completion|drain|init|list|pause|plan|progress|rehearse|release|report|resume|run|schema|' +
-  'set-max-unavailable|start|status|undo|validate|watch|worker'
+  'set-max-unavailable|start|status|uncordon|undo|validate|watch|worker'
 /** In a sentence, a command ends at a punctuation mark, at a bracket, or before one of these words. */
 const PROSE = 'and|does|for|has|if|instead|or|shows|to|with'
 const ARGUMENT = String.raw`(?:'[^']*'|[^\s(])+`

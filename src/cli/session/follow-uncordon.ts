@@ -1,0 +1,53 @@
+import type { UncordonResult } from '../../api/uncordon.ts'
+import { NoderollError } from '../../client/noderoll-error.ts'
+import { type Remedy, remedyLines } from '../../core/findings/remedy.ts'
+import { optionsOf } from '../../core/remedies/of-uncordon.ts'
+import { printableLine } from '../../core/text/printable.ts'
+import type { UncordonRequest } from '../../spec/uncordon.ts'
+import { EXIT, EXIT_OF_ERROR, type ExitCode } from '../output/exit-codes.ts'
+import { uncordonText } from '../output/uncordon-text.ts'
+import type { LocalSession } from './local-session.ts'
+
+/** `again` is the command that repeats this one. */
+export async function followUncordon(
+  request: UncordonRequest,
+  again: readonly string[],
+  { noderoll, output, interrupts }: LocalSession,
+): Promise<ExitCode> {
+  const withCommands = (remedies: readonly Remedy[]): Remedy[] =>
+    remedies.map((one) => {
+      const more = optionsOf(one)
+      return more === null ? one : { ...one, command: [...again, ...more] }
+    })
+  const [cancel, said] = [new AbortController(), new Map<string, string>()]
+  interrupts.divert(() => {
+    output.note('noderoll: stopping. Each node that has not passed its checks is cordoned')
+    interrupts.restore()
+    cancel.abort()
+  })
+  const onProgress = ({ nodes }: UncordonResult): void => {
+    for (const { name, waitsFor = [], state, error } of nodes) {
+      const line =
+        state === 'waiting' ? waitsFor.join('; ') : error ? 'failed' : state === 'inService' ? 'in service' : ''
+      const isNews = state === 'waiting' || nodes.some((one) => one.state === 'waiting')
+      if (line !== '' && isNews && line !== said.get(name))
+        output.note(printableLine(`${name}: ${state === 'waiting' ? 'waiting: ' : ''}${line}`))
+      if (line !== '') said.set(name, line)
+    }
+  }
+  try {
+    const result = await noderoll.uncordonNodes(request, { signal: cancel.signal, onProgress })
+    const failed = result.nodes.some(({ error }) => error)
+    const remedies = withCommands(
+      failed || result.isDone ? result.remedies : [{ kind: 'retry', text: 'repeat the uncordon' }],
+    )
+    output.answer({ ...result, remedies }, uncordonText)
+    return result.isDone ? EXIT.done : failed ? EXIT.failed : EXIT.cancelled
+  } catch (error) {
+    if (!(error instanceof NoderollError) || error.remedies.length === 0) throw error
+    output.note(
+      [`noderoll: ${error.message}`, ...remedyLines(withCommands(error.remedies), output.knownSpec)].join('\n'),
+    )
+    return EXIT_OF_ERROR[error.kind]
+  }
+}

@@ -1,0 +1,75 @@
+// The pods that must work before a node counts as back in service.
+
+import type { BeforeDrain } from '../model/before-drain.ts'
+import type { NodeRecord } from '../model/node.ts'
+import type { NodeDrain } from '../model/node-drain.ts'
+import { type PodRecord, podName, selectsLabels } from '../model/pods.ts'
+import type { WorkloadPolicy } from '../model/spec.ts'
+import { isIgnored } from '../model/terms.ts'
+import { withoutKind } from '../model/workload-state.ts'
+import { isWatched } from '../offer/offer-of-node.ts'
+import { labelsOf, selectsNode, untolerated } from '../offer/placement.ts'
+import { hasSurvivedStart, isAtLeast, timingOf } from '../workloads/pod-health.ts'
+import { isDaemonSet, workloadOf } from '../workloads/workload.ts'
+
+/** The scheduler has then tried each Pending pod again: its longest back-off is 10 s. */
+const SCHEDULER_SECONDS = 15
+
+export interface Trial {
+  readonly node: NodeRecord
+  readonly pods: readonly PodRecord[]
+  /** The pods without a node, with their volumes. */
+  readonly unplaced: readonly PodRecord[]
+  readonly otherNodes: readonly NodeRecord[]
+  readonly before: BeforeDrain
+  /** For how long the node has taken pods. */
+  readonly openSeconds: number
+  readonly policy: WorkloadPolicy
+  readonly drain: NodeDrain | undefined
+}
+
+/** Returns the pods on the node that have not yet shown that they work. */
+export function unprovenPods(trial: Trial): PodRecord[] {
+  const { pods, before, openSeconds, policy } = trial
+  const timing = timingOf(policy)
+  const isProven = (pod: PodRecord): boolean => isAtLeast('proven', pod, timing)
+  return pods.filter((pod) => {
+    const id = workloadOf(pod)
+    if (id === null || !counts(pod, trial)) return false
+    if (isDaemonSet(id))
+      return before.offer.daemonSets?.some((one) => podName(one) === withoutKind(id)) && !hasSurvivedStart(pod, timing)
+    // In a busy cluster, pods never stop arriving. A late one counts only as the first of a workload that must return.
+    const isEarly = (pod.ageSeconds ?? 0) >= openSeconds - SCHEDULER_SECONDS
+    const isOwed = before.served?.includes(id) && !pods.some((one) => workloadOf(one) === id && isProven(one))
+    return (isEarly || isOwed) && !isProven(pod)
+  })
+}
+
+/** Returns the Pending pods that may still come to this node, or must. */
+export function expectedPods(trial: Trial): PodRecord[] {
+  const { node, pods, unplaced, otherNodes, before, openSeconds } = trial
+  const mustCome = (pod: PodRecord): boolean => {
+    const [id, others] = [workloadOf(pod) ?? '', otherNodes.filter((one) => fits(pod, one))]
+    const wasHere = before.served?.includes(id) ?? others.length === 0
+    return wasHere && !others.some((one) => one.unschedulable) && !pods.some((one) => workloadOf(one) === id)
+  }
+  return unplaced.filter(
+    (pod) => counts(pod, trial) && fits(pod, node) && (openSeconds < SCHEDULER_SECONDS || mustCome(pod)),
+  )
+}
+
+/** All workloads count, because a pod that has left another node can return to this one. */
+function counts(pod: PodRecord, { before, policy, drain }: Trial): boolean {
+  const id = workloadOf(pod)
+  return (
+    id !== null && !pod.terminating && isWatched(pod, policy) && !before.broken?.includes(id) && !isIgnored(id, drain)
+  )
+}
+
+function fits(pod: PodRecord, node: NodeRecord): boolean {
+  const labels = labelsOf(node)
+  const reachesVolumes = (pod.volumes ?? []).every(
+    ({ nodeTerms }) => nodeTerms.length === 0 || nodeTerms.some((term) => selectsLabels(term, labels)),
+  )
+  return reachesVolumes && selectsNode(pod, labels) && untolerated(pod, node.taints).length === 0
+}
