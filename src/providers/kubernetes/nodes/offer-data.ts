@@ -1,6 +1,5 @@
 import { z } from 'zod'
 import { POD_CHECKS } from '../../../core/model/test-pod.ts'
-import { json } from '../records/record-data.ts'
 
 const TEXT = z.string()
 const SIZE = z.object({ cpu: z.number().nullable(), memoryMiB: z.number().nullable() })
@@ -42,14 +41,12 @@ export const OFFER = z.object({
 })
 
 /** The annotation `noderoll.io/before-drain`. */
-export const BEFORE_DRAIN = json(
-  z.object({
-    bootId: TEXT.nullable(),
-    offer: OFFER,
-    served: z.array(TEXT).optional(),
-    broken: z.array(TEXT).optional(),
-    isMove: z.literal(true).optional(),
-    cordonedAt: TEXT.optional(),
-    isOnTrial: z.literal(true).optional(),
-  }),
-)
+export const BEFORE_DRAIN = z.object({
+  bootId: TEXT.nullable(),
+  offer: OFFER,
+  served: z.array(TEXT).optional(),
+  broken: z.array(TEXT).optional(),
+  isMove: z.literal(true).optional(),
+  cordonedAt: TEXT.optional(),
+  isOnTrial: z.literal(true).optional(),
+})
