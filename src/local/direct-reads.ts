@@ -56,10 +56,10 @@ async function read<T>(asked: Asked, context: ReadContext, steps: (world: World)
   const { what, checks, target, task } = asked
   const { access, place } = accessOfCommand(context, task)
   const [host = '', port] = context.settings.address.value.split(/:(?=\d+$)/)
-  const [no, { chain, ownLock }] = [async (): Promise<boolean> => false, context]
+  const [no, { chain, ownLock, startsAtOnce }] = [async (): Promise<boolean> => false, context]
   const temporal = { server: '', namespace: '', host, port: Number(port), searchAttributes: false, chain }
   const workers = { workers: async () => [place], hasWorkerElsewhere: no, hasOtherVersion: no }
-  const world = { ...worldOfOneTarget({ ...temporal, ...workers }, access, target), ownLock }
+  const world = { ...worldOfOneTarget({ ...temporal, ...workers }, access, target), ownLock, startsAtOnce }
   const beganMs = performance.now()
   let [why, said] = [`checking ${checks}`, '']
   const sayWait = (): void => {

@@ -14,6 +14,7 @@ export interface CommandContext {
   readonly settings: ConnectionSettings
   readonly sources: Sources
   readonly sudoPassword?: string | null
+  readonly startsAtOnce?: boolean | undefined
   note(text: string): void
 }
 

@@ -45,6 +45,8 @@ export interface World {
   readonly isStopping?: () => boolean
   /** True if the worker runs inside a user's command, such as `plan` or `run`. */
   readonly isInCommand?: true
+  /** True if that command starts its job right after the plan, without a question. */
+  readonly startsAtOnce?: boolean | undefined
   /** The boot id of the computer to which this worker is tied. */
   readonly bootId?: string | null
 }

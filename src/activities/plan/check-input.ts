@@ -9,6 +9,7 @@ import type { PodRecord } from '../../core/model/pods.ts'
 import type { RolloutSpec } from '../../core/model/spec.ts'
 import type { SteeringPolicy } from '../../core/model/steering-policy.ts'
 import type { SteeringState } from '../../core/model/steering-state.ts'
+import type { WorkloadId } from '../../core/model/workload-state.ts'
 import type { PoolWork } from '../../core/steering/estimate.ts'
 import type { Schedule } from '../../core/steering/schedule.ts'
 import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
@@ -59,6 +60,7 @@ export interface Impact extends Pick<PlanPods, 'refused'> {
   readonly findings: readonly Finding[]
   /** Why these drains must not begin. */
   readonly harms: readonly Finding[]
+  readonly tied: readonly WorkloadId[]
   readonly capacity?: readonly PoolCapacity[]
   readonly stopsWriters?: true
   /** The checks that only this plan has left out. */

@@ -1,6 +1,7 @@
 import { failure } from '../../api/failures.ts'
 import { withStoredLosses } from '../../core/change/planned.ts'
 import { isRefusal, sayFinding } from '../../core/findings/finding.ts'
+import { firstOfEachReason } from '../../core/findings/summaries.ts'
 import { mustRepairFirst } from '../../core/forecast/endless-harm.ts'
 import { isSameRollout } from '../../core/model/holder.ts'
 import { hasNoMachines } from '../../core/model/node-drain.ts'
@@ -15,6 +16,7 @@ import { checkAccess } from './check-access.ts'
 import { mustDoNoHarm } from './check-harm.ts'
 import { runChecks } from './checks.ts'
 import { mustHaveRightsOfDrain } from './drain-in-plan.ts'
+import { readForecast } from './read-plan.ts'
 
 /**
  * Throws `ClusterBusy` if another rollout holds the Lease (CKS-23). Throws `SettingsRefused` if noderoll cannot apply
@@ -27,18 +29,21 @@ export const checkSettings = defineStep<'checkSettings'>(
     const lease = await mustNotBeBusy(step, null)
     const hasLease = isSameRollout(lease.value.holder, step.holder)
     // Read the nodes from the API server. This also updates the cache, so later steps see all node changes that were
-    // made before the rollout.
-    const found = await readFacts(step, spec.pools, 'now', 'now', hasLease ? scopeOfAllWork(spec) : 'all')
+    // made before the rollout. A command has just read them for its plan.
+    const isDrain = hasNoMachines(spec.target)
+    const readNodes = isDrain && !hasLease && step.world.isInCommand ? 'recent' : 'now'
+    const found = await readFacts(step, spec.pools, readNodes, 'now', hasLease ? scopeOfAllWork(spec) : 'all')
     refuseIfAny(notThisCluster(spec.target, found))
     const facts = await untilJoined(step, spec, found)
     const verdict = await settingsVerdict(step, facts, spec)
     refuseIfAny(await runChecks({ start: { step, spec, facts, verdict } }))
+    if (isDrain && hasLease && spec.rollout) refuseIfAny(firstOfEachReason((await readForecast(step, spec)).harms))
     // With the Lease, this rollout has already passed the next checks.
-    if (hasLease) return {}
-    const access = hasNoMachines(spec.target) ? [] : await checkAccess({ step, spec, facts, lease }, 'required')
+    if (hasLease || isDrain) return {}
+    const access = await checkAccess({ step, spec, facts, lease }, 'required')
     const refusals = access.filter(isRefusal).map(sayFinding)
     if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
-    if (mustRepairFirst(facts) && !hasNoMachines(spec.target)) return { checksHarmLater: true }
+    if (mustRepairFirst(facts)) return { checksHarmLater: true }
     if (spec.rollout) await mustDoNoHarm({ step, spec: withStoredLosses(spec, facts), facts, verdict })
     return {}
   },

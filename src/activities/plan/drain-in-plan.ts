@@ -29,9 +29,11 @@ import type { PlanPods } from '../workloads/plan-pods.ts'
 import type { PlanInput } from './check-input.ts'
 
 /** Throws `NotAllowed`, and names all missing rights. */
-export async function mustHaveRightsOfDrain({ target, connections, attempt }: Step): Promise<void> {
+export async function mustHaveRightsOfDrain({ world, holder, target, connections, attempt }: Step): Promise<void> {
   if (!hasNoMachines(target)) return
-  const refusals = (await drainRightsRefusals(connections, target.kubernetes.namespace, attempt.signal)).map(sayFinding)
+  const asker = world.isInCommand ? JSON.stringify(target.kubernetes) : holder
+  const missing = await drainRightsRefusals(connections, target.kubernetes.namespace, attempt.signal, asker)
+  const refusals = missing.map(sayFinding)
   if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
 }
 

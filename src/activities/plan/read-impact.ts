@@ -8,12 +8,13 @@ import { firstOfEachReason } from '../../core/findings/summaries.ts'
 import { unreadyPods } from '../../core/forecast/blocking-budgets.ts'
 import { movedPods, planImpact } from '../../core/forecast/impact.ts'
 import { BALANCERS_UNCHECKED, settleFindings } from '../../core/forecast/load-balancers.ts'
+import { tiedInDrain } from '../../core/forecast/other-places.ts'
 import { mayGetNode } from '../../core/forecast/pending-pods.ts'
 import { tryDrains } from '../../core/forecast/trial.ts'
 import { takesDown } from '../../core/model/batch.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import { ListedPods } from '../../core/workloads/pod-lookup.ts'
-import { isFinished } from '../../core/workloads/workload.ts'
+import { byWorkload, isFinished } from '../../core/workloads/workload.ts'
 import type { ReadBudgets } from '../batch/budgets.ts'
 import { readExternalServices } from '../drain/route-reader.ts'
 import { asSlice, withPauses } from '../run/with-pauses.ts'
@@ -25,6 +26,7 @@ import { readDrainFacts } from './read-drain-facts.ts'
 const NO_IMPACT: Impact = {
   findings: [],
   harms: [],
+  tied: [],
   unchecked: [],
   disturbed: [],
   moved: new Set(),
@@ -51,14 +53,13 @@ export async function readImpact(
   works: readonly Work[],
   planPods: PlanPods,
   readBudgets: ReadBudgets,
-  isPreview: boolean,
+  triesPods: boolean,
 ): Promise<Impact> {
   if (!works.some(takesDown)) return NO_IMPACT
   const [{ step, spec, facts }, { pods, lookup, unchecked, refused }] = [input, planPods]
-  // A rollout that has begun has made its dry runs before.
-  const planned = await readDrainFacts(input, works, planPods, readBudgets, isPreview)
+  const planned = await readDrainFacts(input, works, planPods, readBudgets, triesPods)
   const { facts: all, disturbed, resizes } = planned
-  const { nodes, drains } = all
+  const { nodes, drains, drain } = all
   const balanced = new Set(nodes.flatMap((node) => (drains.has(node.name) && !isExcluded(node) ? node.name : [])))
   const hasDefault = spec.drain.loadBalancerSettleSeconds === null && balanced.size > 0
   const services = hasDefault ? await readExternalServices(step, null) : []
@@ -81,6 +82,7 @@ export async function readImpact(
     ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
     ...(all.stopped?.size && { stopsWriters: true }),
     harms: await harmsOf(input, planned, trial),
+    tied: drain ? [...byWorkload([...tiedInDrain({ ...all, drain }, trial).keys()]).keys()] : [],
     findings: [
       ...planned.ofVolumes.filter((one) => !isRefusal(one)),
       ...shortages,

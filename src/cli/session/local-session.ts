@@ -45,6 +45,7 @@ export async function withLocalSession<T>(
 ): Promise<T> {
   const { sources, output } = configured
   const sudoPassword = await readSudoPassword(configured.options)
+  const startsAtOnce = configured.options.yes
   const folder = stateFolder(sources.env)
   makeStatePrivate(folder)
   const interrupts = new Interrupts()
@@ -57,7 +58,7 @@ export async function withLocalSession<T>(
   // server may be away only for a moment, and `cancel` must then report this.
   const serverFolder = configured.onlyReads ? join(folder, 'before-first-run') : folder
   const meanwhile = (): void => {
-    configured.meanwhile?.({ settings: configured.settings, sources, sudoPassword, note })
+    configured.meanwhile?.({ settings: configured.settings, sources, sudoPassword, startsAtOnce, note })
     // The first use of the worker imports it again, and reports an error.
     if (configured.needsWorker === 'yes') import('../../local/own-workers.ts').catch(() => undefined)
   }
@@ -75,6 +76,7 @@ export async function withLocalSession<T>(
       sources,
       folder,
       sudoPassword,
+      startsAtOnce,
       signatures,
       note,
       fail: (error) => interrupts.fail(error),
