@@ -7,14 +7,14 @@ import { type ControlPlane, startControlPlane } from '../test/support/kubernetes
 import { JudgedCluster } from './all-clear/judged-cluster.ts'
 import { randomPools } from './all-clear/random-pools.ts'
 import { changedDefaults } from './changed-defaults.ts'
-import { buildCommand } from './drain/command.ts'
+import { chooseArchive } from './drain/archive.ts'
 import { timed } from './drain-time/timed.ts'
 import { figure } from './figure.ts'
 import { sized } from './size.ts'
 
 // The real scheduler judges the end of `noderoll drain --to`. See bench/README.md.
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
-const { values } = parseArgs({ options: { from: text, seeds: text, tiny: flag, verbose: flag, built: flag } })
+const { values } = parseArgs({ options: { from: text, seeds: text, tiny: flag, verbose: flag, archive: text } })
 const seeds =
   values.seeds?.split(',').map(Number) ??
   Array.from({ length: sized({ full: 30, tiny: 1 }) }, (_, index) => Number(values.from ?? 14_100) + index)
@@ -31,7 +31,7 @@ const ENDS: Readonly<Record<number, string>> = {
   [EXIT.failed]: 'stops',
 }
 
-if (!values.built) await buildCommand()
+await chooseArchive(values.archive)
 const planes = await Promise.all(
   seeds.slice(0, CONTROL_PLANES).map((seed) => startControlPlane({ name: `lab-${seed}` })),
 )

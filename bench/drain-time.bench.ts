@@ -6,12 +6,12 @@ import { inParallel } from '../src/ports/in-parallel.ts'
 import { type ControlPlane, startControlPlane } from '../test/support/kubernetes/control-plane.ts'
 import { waitUntil } from '../test/support/wait.ts'
 import { type Print, printer } from './disruption/requests.ts'
-import { buildCommand } from './drain/command.ts'
+import { chooseArchive } from './drain/archive.ts'
 import { type Timed, type Tool, timed } from './drain-time/timed.ts'
 import { LargeCluster } from './large-cluster.ts'
 import { sized } from './size.ts'
 
-// Times the built `noderoll drain` beside kubectl, on a real control plane. See bench/README.md.
+// Times `noderoll drain` of the archive beside kubectl, on a real control plane. See bench/README.md.
 /** For each eviction, the API server reads all PDBs of the namespace. */
 const APPS_PER_NAMESPACE = 10
 const PATIENTLY = { timeoutMs: 1_800_000, everyMs: 1_000 }
@@ -25,12 +25,12 @@ const ALL = sized({
 
 const flag = { type: 'boolean' } as const
 const { values, positionals } = parseArgs({
-  options: { tiny: flag, verbose: flag, tool: { type: 'string' }, built: flag },
+  options: { tiny: flag, verbose: flag, tool: { type: 'string' }, archive: { type: 'string' } },
   allowPositionals: true,
 })
 const TOOLS = (['kubectl', 'noderoll'] as const).filter((tool) => tool === (values.tool ?? tool))
 
-if (!values.built) await buildCommand()
+await chooseArchive(values.archive)
 for (const asked of positionals.length > 0 ? positionals : ALL) {
   const [name = '', size] = asked.split('=')
   if (!Object.hasOwn(CASES, name) || !(Number(size) > 0))
@@ -164,10 +164,13 @@ function printRun(print: Print, run: Timed): void {
   const { seconds, cordonSeconds, requests, listsOfPods, receivedMB, peakMB, databaseMB } = succeeded(run)
   print('duration', seconds, 's')
   print('until_cordon', cordonSeconds, 's')
+  print('cpu_until_cordon', run.cordonCpuSeconds, 's')
+  print('cpu', run.cpuSeconds, 's')
   print('requests', requests, 'requests')
   print('lists_of_pods', listsOfPods, 'lists')
   print('received', receivedMB, 'MB')
-  if (Number.isNaN(peakMB)) return
   print('peak_memory', peakMB, 'MB')
+  if (databaseMB === 0) return
+  print('peak_memory_with_server', run.peakWithServerMB, 'MB')
   print('temporal_database', databaseMB, 'MB')
 }

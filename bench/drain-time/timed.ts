@@ -1,14 +1,14 @@
-// Runs the built command, or kubectl, against a real control plane.
+// Runs the command of the archive, or kubectl, against a real control plane.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ROOT } from '../../scripts/install.mjs'
-import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
 import type { ControlPlane } from '../../test/support/kubernetes/control-plane.ts'
 import { CountingRelay } from '../counting-relay.ts'
+import { installArchive } from '../drain/archive.ts'
+import { Usage } from './usage.ts'
 
 export type Tool = 'noderoll' | 'kubectl'
 
@@ -21,9 +21,11 @@ export interface Timed {
   readonly requests: number
   readonly listsOfPods: number
   readonly receivedMB: number
-  /** Of the command's own process. */
+  /** Both count the Temporal server, too. */
   readonly cpuSeconds: number
+  readonly cordonCpuSeconds: number
   readonly peakMB: number
+  readonly peakWithServerMB: number
   readonly databaseMB: number
 }
 
@@ -31,28 +33,18 @@ export interface Timed {
 export async function timed(kube: ControlPlane, tool: Tool, args: readonly string[]): Promise<Timed> {
   const [home, relay] = await Promise.all([mkdtemp(join(tmpdir(), 'noderoll-bench-')), CountingRelay.start(kube.url)])
   try {
-    const env = {
-      PATH: process.env.PATH,
-      HOME: home,
-      KUBECONFIG: join(home, 'config'),
-      TEMPORAL_CLI: await ensureTemporalCli(),
-    }
+    const env = { PATH: process.env.PATH, HOME: home, KUBECONFIG: join(home, 'config') }
     await writeFile(env.KUBECONFIG, kube.kubeconfig('admin', relay.url))
-    const own = [
-      process.execPath,
-      '--import',
-      join(ROOT, 'bench/check/peak-memory.mjs'),
-      join(ROOT, 'dist/cli/main.js'),
-    ]
-    const [program = '', ...first] = tool === 'kubectl' ? [kube.kubectl] : own
+    const program = tool === 'kubectl' ? kube.kubectl : await installArchive(home)
     const [mark, startMs] = [await kube.audit.mark(), Date.now()]
-    const child = spawn(program, [...first, ...args], { cwd: home, env, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(program, args, { cwd: home, env, stdio: ['ignore', 'pipe', 'pipe'] })
+    const usage = new Usage(child.pid ?? 0)
     const said = { stdout: '', stderr: '' }
     for (const name of ['stdout', 'stderr'] as const)
       child[name].setEncoding('utf8').on('data', (text: string) => {
         said[name] += text
       })
-    const [code] = await once(child, 'close')
+    const [code] = await once(child, 'close').finally(() => usage.stop())
     const seconds = (Date.now() - startMs) / 1000
     if (process.argv.includes('--verbose')) console.error(said.stdout, said.stderr)
     await kube.audit.settled()
@@ -68,8 +60,10 @@ export async function timed(kube: ControlPlane, tool: Tool, args: readonly strin
       requests: sent.length,
       listsOfPods: sent.filter(({ uri }) => isListOfPods(uri)).length,
       receivedMB: relay.bytesReceived / 1e6,
-      cpuSeconds: Number(/^cpu (\S+)/m.exec(said.stderr)?.[1]),
-      peakMB: Number(/^peak (\S+)/m.exec(said.stderr)?.[1]),
+      cpuSeconds: usage.cpuSecondsAt(Infinity),
+      cordonCpuSeconds: usage.cpuSecondsAt(cordon?.time ?? Infinity),
+      peakMB: usage.peakMB,
+      peakWithServerMB: usage.peakWithServerMB,
       databaseMB: await megabytesOfDatabase(join(home, '.local/state/noderoll')),
     }
   } finally {
