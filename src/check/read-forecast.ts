@@ -17,12 +17,12 @@ import { type TwoDrains, tryBothDrains } from '../core/check/two-drains.ts'
 import { matches } from '../core/cluster/drain-roles.ts'
 import { asReturned, withListedDevices, withVolumes } from '../core/drain/ties.ts'
 import { endsWith } from '../core/forecast/deleted-claims.ts'
-import { exposedWorkloads, wouldMove } from '../core/forecast/down-workloads.ts'
 import { nodesDuring } from '../core/forecast/future-nodes.ts'
 import { withHiddenRules } from '../core/forecast/hidden-rules.ts'
 import { holdsDiskOfVm } from '../core/forecast/impact.ts'
 import { isEvicted, SAME_SIZE } from '../core/forecast/impact-facts.ts'
 import { mayKeepPods } from '../core/forecast/kept-pods.ts'
+import { movableWorkloads } from '../core/forecast/surges.ts'
 import type { PodRecord } from '../core/model/pods.ts'
 import { type Count, countOf } from '../core/workloads/count.ts'
 import { WHOLE } from '../core/workloads/past.ts'
@@ -90,7 +90,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
     workloads: DEFAULT_POLICY,
     silentSeconds: 0,
   }
-  const movable = exposedWorkloads(facts).filter((one) => wouldMove(one, facts))
+  const movable = movableWorkloads(facts)
   // With `auto`, this would try the rights of a rollout with a dry run.
   const obstacles = await moveObstacles(reading, movable, { ...policy, startFirst: [] })
   if (found === 'forbidden') rights.denied.add('workloads')

@@ -20,6 +20,8 @@ export interface PodSearch {
 
 /** The pods of all workloads. No method sends a request. */
 export interface ClusterPods extends PodLookup {
+  /** The pods that noderoll has taken from the ReplicaSets of this Deployment. */
+  detachedOf(id: WorkloadId): PodRecord[]
   /** Can include workloads whose last pod is gone. */
   tallies(): Tally[]
   workloadsOn(node: string): WorkloadId[]

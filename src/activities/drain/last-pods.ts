@@ -1,4 +1,4 @@
-import { type Comebacks, type FreeRoom, freeWithout } from '../../core/drain/comeback.ts'
+import { type Comebacks, type FreeRoom, freeWithout, surelyMoves } from '../../core/drain/comeback.ts'
 import { refusedByBudgets } from '../../core/drain/disruption-budgets.ts'
 import { SCHEDULER_SECONDS } from '../../core/drain/pace.ts'
 import { hasItsTurn, type PodStanding } from '../../core/drain/standing.ts'
@@ -63,6 +63,9 @@ export class LastPods {
   }
 
   readonly isTied = ({ uid }: PodRecord): boolean => this.#found.byUid.get(uid)?.kind === 'onlyHere'
+
+  readonly surelyMoves = ({ uid }: PodRecord): boolean =>
+    !this.#found.isScarce && surelyMoves(this.#found.byUid.get(uid))
 
   readonly goesLast = (pod: PodRecord): boolean =>
     this.isTied(pod) && !this.#freed.has(pod.uid) && this.#context.owner.mayWait?.(pod) !== false

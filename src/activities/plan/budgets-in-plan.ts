@@ -37,7 +37,7 @@ export async function budgetsInPlan({
   const effective = await asInRepair(budgets, drained, { step, spec, facts })
   return await asSlice(step.attempt, () => [
     ...slowBudgets(
-      drained,
+      drained.filter(({ uid }) => !moved.has(uid)),
       { budgets, workloads: workloadPolicy(spec) },
       expectedSeconds(groups, facts.record.value.nodeSeconds),
     ),

@@ -4,8 +4,8 @@ import type { Work } from '../../core/choice/work.ts'
 import { erasesTempDisk } from '../../core/data/data-loss.ts'
 import { type Finding, note } from '../../core/findings/finding.ts'
 import { claimVerdict, endsWith, lostClaims } from '../../core/forecast/deleted-claims.ts'
-import { exposedWorkloads, wouldMove } from '../../core/forecast/down-workloads.ts'
 import { type ImpactFacts, isEvicted, type PlannedDrain } from '../../core/forecast/impact-facts.ts'
+import { movableWorkloads } from '../../core/forecast/surges.ts'
 import { takesDown } from '../../core/model/batch.ts'
 import type { Member } from '../../core/model/member.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
@@ -54,7 +54,7 @@ export async function readDrainFacts(
   const budgets = drains.size > 0 ? await readBudgets() : []
   const policies = { policy: spec.drain, workloads: workloadPolicy(spec), drain: spec.job?.drain }
   const read = { nodes: cluster.nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }
-  const movable = exposedWorkloads(read).filter((one) => wouldMove(one, read))
+  const movable = movableWorkloads(read)
   const moves = await moveObstacles(step, movable, spec.drain)
   const { stopped, warnings } = await writersInPlan(step, { ...read, ...moves })
   const ends = endsWith(drains, spec.drain)

@@ -6,7 +6,8 @@ import type { Claims } from '../model/marks.ts'
 import type { NodeChange, NodeRecord } from '../model/node.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
-import { isFinished, isOfOperator, workloadOf } from '../workloads/workload.ts'
+import { isFinished, isOfOperator } from '../workloads/workload.ts'
+import { servedWorkload } from './left-down.ts'
 
 export const CLAIMS_MARK = 'noderoll.io/evicting'
 
@@ -30,7 +31,9 @@ export function isClaimed({ nodeName, uid }: PodRecord, claims: ClaimsByNode): b
 /** Two drains that have seen each other both give up their claims. The node with the earlier name then tries first. */
 export function comesAfterRival(lost: readonly PodRecord[], nodes: readonly NodeRecord[]): boolean {
   return lost.some((pod) =>
-    [...claimsOn(nodes, workloadOf(pod) ?? '')].some(([name, pods]) => pods.length > 0 && name < (pod.nodeName ?? '')),
+    [...claimsOn(nodes, servedWorkload(pod) ?? '')].some(
+      ([name, pods]) => pods.length > 0 && name < (pod.nodeName ?? ''),
+    ),
   )
 }
 

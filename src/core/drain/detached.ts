@@ -48,8 +48,13 @@ export function readyBefore({ annotations }: PodRecord): number {
   return Number(annotations[READY_BEFORE]) || 1
 }
 
+/** True for a detached pod that stands in for any pod of its Deployment (surge.ts). */
+export function isInSurge(pod: PodRecord): boolean {
+  return isDetached(pod) && pod.annotations[READY_BEFORE] === 'surge'
+}
+
 /** The same patch stores all data for the undo, so a crash cannot leave a pod that noderoll does not recognize. */
-export function detachChange(pod: PodRecord, readyPods: number): PodChange {
+export function detachChange(pod: PodRecord, readyPods: number | 'surge'): PodChange {
   const protection = AGAINST_PRUNING.flatMap(({ key, value, backup }) => [
     [key, value],
     [backup, pod.annotations[backup] ?? pod.annotations[key] ?? ''],

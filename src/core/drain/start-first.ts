@@ -16,8 +16,8 @@ export interface DeploymentRecord {
   readonly replicas: number
   /** Pods that have been Ready for `minReadySeconds`. */
   readonly availableReplicas: number
-  /** False for the strategy `Recreate` and for `maxSurge: 0`. */
-  readonly allowsExtraPod: boolean
+  /** How many pods its own update may add. 0 for the strategy `Recreate`. */
+  readonly maxSurge: number
   /** Set if its own updates may end all pods before a new one is Ready. The new pod may need that, as for a lock. */
   readonly mayEndFirst?: true
   /** Set if the pod template has a `nodeName`. */
@@ -51,7 +51,7 @@ export function whyNoSuccessor(
   claims: readonly ClaimAccess[],
 ): string | null {
   if (deployment === null) return 'it does not belong to a Deployment'
-  if (!deployment.allowsExtraPod) return 'its Deployment has the strategy Recreate or maxSurge 0'
+  if (deployment.maxSurge === 0) return 'its Deployment has the strategy Recreate or maxSurge 0'
   if (deployment.isPinned) return 'its Deployment sets nodeName'
   // The claim of a generic ephemeral volume is named after its pod. The successor gets its own claim.
   const shared = claims.filter(({ name }) => !name.startsWith(`${pod.name}-`))

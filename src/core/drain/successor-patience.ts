@@ -3,7 +3,7 @@ import { selectsLabels } from '../model/pods.ts'
 import type { DrainPolicy } from '../model/spec.ts'
 
 /** The scheduler can need some seconds for a node that has just returned, for a new volume, or for a preemption. */
-const TO_GET_A_NODE_SECONDS = 30
+export const TO_GET_A_NODE_SECONDS = 30
 
 export interface SuccessorWait {
   readonly pod: PodRecord

@@ -33,6 +33,7 @@ const EFFECTS = {
   workloadTried: { harm: 'outage', is: 'sure' },
   outageAccepted: { harm: 'outage', is: 'maybe' },
   runsTwice: { harm: 'extraPods', is: 'sure', names: 10 },
+  surge: { harm: 'extraPods', is: 'sure', names: 10 },
   testPod: { harm: 'extraPods', is: 'sure' },
   evictedFirst: null,
   jobAwaited: null,

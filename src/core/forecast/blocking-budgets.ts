@@ -80,7 +80,8 @@ export function forecastBudgets(
   const isEvictedFirst = (pod: PodRecord): boolean => !startsFirst(pod, policy) && !moved.has(pod.uid)
   const evicted = pods.flatMap((one) => one.pods.filter(isEvicted).map((pod) => ({ node: one.node, pods: [pod] })))
   // A successor does not help if Kubernetes cannot count it.
-  const protects = protectionsOf(budgets, evicted).map((one) =>
+  const selected = protectionsOf(budgets, evicted)
+  const protects = selected.map((one) =>
     one.budget.syncFailure || one.budget.hasNoLimit
       ? one
       : { ...one, users: one.users.filter(({ pods }) => pods.every(isEvictedFirst)) },
@@ -125,7 +126,10 @@ export function forecastBudgets(
     else if (blocksOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
       operators.set(budget, operator)
   }
-  return { blocked: [...known.flatMap(blocksOf), ...lonePrimaries], overlaps: overlapsIn(known), operators }
+  // No successor helps a pod with two budgets.
+  const plain = new Set(known.map(({ budget }) => budget))
+  const overlaps = overlapsIn(selected.filter(({ budget }) => plain.has(budget)))
+  return { blocked: [...known.flatMap(blocksOf), ...lonePrimaries], overlaps, operators }
 }
 
 export function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain }: BlockedByBudget): Finding {

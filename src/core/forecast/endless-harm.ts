@@ -2,10 +2,11 @@ import { quorumRefusals } from '../cluster/quorum.ts'
 import { selectsItsHost } from '../drain/budget-obstacle.ts'
 import { isMovable } from '../drain/start-first.ts'
 import { type Finding, failingAt, withRemedies } from '../findings/finding.ts'
-import { type Remedy, risky } from '../findings/remedy.ts'
+import type { Remedy } from '../findings/remedy.ts'
 import type { GoalFacts } from '../goals/goal.ts'
 import type { Member } from '../model/member.ts'
 import { asSpecSelector, type PodRecord, podName } from '../model/pods.ts'
+import type { DrainPolicy } from '../model/spec.ts'
 import { ListedPods } from '../workloads/pod-lookup.ts'
 import { workloadOf } from '../workloads/workload.ts'
 import { type BlockedByBudget, blocking, forecastBudgets, overlapping } from './blocking-budgets.ts'
@@ -40,7 +41,7 @@ export function endlessBlocks(facts: ImpactFacts, ties: Ties): { finding: Findin
     !ties.guessed.has(pod.uid) && (selectsItsHost(pod) || pod.volumes?.some(({ isNodePath }) => isNodePath) === true)
   const [all, rooms, tied] = [new ListedPods(facts.pods), roomsOf(facts), new Set(ties.tied.map(({ uid }) => uid))]
   const guessed = new Set(ties.tied.flatMap((pod) => (isBound(pod) ? [] : pod.uid)))
-  const moved = movedPods(facts, { tied: ties.tied.filter(isBound) })
+  const moved = movedPods(facts, ties, { tied: ties.tied.filter(isBound) })
   const pods = [...drains.keys()].map((node) => ({ node, pods: all.on(node).filter((pod) => !pod.runsToEnd) }))
   const { blocked, overlaps } = forecastBudgets({ pods, all, moved, tied, guessed }, budgets, policy)
   const lacksRole = (pod: PodRecord): boolean => lackRole?.has(workloadOf(pod) ?? '') === true
@@ -53,25 +54,23 @@ export function endlessBlocks(facts: ImpactFacts, ties: Ties): { finding: Findin
     const { code, remedies } = one.obstacle
     if (!one.isCertain || policy.onBlocked === 'force' || ['budgetUnhealthy', 'primaryWithoutReplica'].includes(code))
       return []
-    const ways = one.pods.every(canStartFirst) ? waysToStartFirst(one, one.pods.some(lacksRole), moved.size > 0) : []
+    const ways = one.pods.every(canStartFirst) ? waysToStartFirst(one, one.pods.some(lacksRole), policy) : []
     return { finding: withRemedies(blocking(one), [...ways, ...remedies]), pods: one.pods }
   })
   return [...endless, ...overlaps.map((one) => ({ finding: overlapping(one), pods: [] }))]
 }
 
 /** One further pod satisfies a budget that needs all its pods. */
-function waysToStartFirst({ budget }: BlockedByBudget, lacksRole: boolean, autoMoves: boolean): Remedy[] {
+function waysToStartFirst({ budget }: BlockedByBudget, lacksRole: boolean, policy: DrainPolicy): Remedy[] {
   const { namespace, selector, desiredHealthy, currentHealthy, syncFailure, hasNoLimit } = budget
   const isShort = syncFailure !== undefined || hasNoLimit || desiredHealthy > currentHealthy
   if (selector === null || isShort) return []
   const first = `start the new pods of budget ${podName(budget)} first`
   const grant = lacksRole ? 'grant the role noderoll-start-first (deploy/start-first.yaml)' : ''
-  if (grant && currentHealthy === 1) return [{ kind: 'repair', text: `${first}: ${grant}` }]
+  if (policy.startFirst === 'auto') return grant ? [{ kind: 'repair', text: `${first}: ${grant}` }] : []
   const startFirst = [asSpecSelector(namespace, selector)]
   const text = `${first}: ${grant && `${grant}, and `}add ${JSON.stringify(startFirst[0])} to drain.startFirst`
-  const way = { text, spec: { drain: { startFirst } } }
-  const risk = 'a list replaces auto, so other single replicas go down while they move'
-  return [autoMoves ? risky('relax', { ...way, risk }) : { kind: 'repair', ...way }]
+  return [{ kind: 'repair', text, spec: { drain: { startFirst } } }]
 }
 
 function asRefusal({ fails: _, ...finding }: Finding): Finding {

@@ -1,5 +1,5 @@
 import { type PodRecord, type Resources, selectsLabels } from '../model/pods.ts'
-import { isEnough, mayFit, type Room } from '../workloads/room.ts'
+import { isEnough, less, mayFit, type Room, requestsOf } from '../workloads/room.ts'
 
 /** What a ResourceQuota still allows in its namespace. An amount without a limit is infinite. */
 export interface QuotaRoom extends Resources {
@@ -25,7 +25,13 @@ export function whyRepelled(pod: PodRecord, rooms: readonly Room[], hasSpare: bo
   return `its required anti-affinity (${closedBy(fitting)?.topologyKey}) leaves no node for a second pod`
 }
 
-export function whyOverQuota(pod: PodRecord, quotas: readonly QuotaRoom[]): string | null {
-  const full = quotas.find((quota) => !isEnough(quota, pod))
+/** The successors of `others` need the quota first. */
+export function whyOverQuota(
+  pod: PodRecord,
+  quotas: readonly QuotaRoom[],
+  others: readonly PodRecord[] = [],
+): string | null {
+  const isRival = ({ namespace, uid }: PodRecord): boolean => namespace === pod.namespace && uid !== pod.uid
+  const full = quotas.find((quota) => !isEnough(less(quota, requestsOf(others.filter(isRival))), pod))
   return full === undefined ? null : `ResourceQuota ${pod.namespace}/${full.name} allows no second pod`
 }

@@ -39,6 +39,11 @@ export function limitOf(pods: readonly PodRecord[], { budgets, workloads }: Guar
   return { by: hasOperator ? 'operator' : 'spec', atOnce: (size) => podsAtOnce(size, workloads.maxUnavailable) }
 }
 
+/** With a number in `minAvailable`, Kubernetes also expects each detached or terminating pod. This leaves them out. */
+export function ownLoss({ budget, atOnce }: Limit, size: number): number {
+  return Math.min(atOnce(size), typeof budget?.minAvailable === 'number' ? size - budget.minAvailable : size)
+}
+
 /** True if the limit keeps one of these pods Ready until another one has returned. */
 export function keepsOneOf(serving: readonly PodRecord[], { budget, atOnce }: Limit): boolean {
   if (budget?.hasNoLimit) return true

@@ -91,18 +91,18 @@ export function podMoves(api: KubernetesApi, recordOf: PodIndex['recordOf']): Po
 const NAME = /^([a-z0-9][a-z0-9.-]*)-[a-z0-9]+$/
 
 function deploymentRecord({ metadata, spec, status }: z.infer<typeof DEPLOYMENT>): DeploymentRecord {
-  const maxSurge = spec.strategy?.rollingUpdate?.maxSurge
   const replicas = spec.replicas ?? 1
-  const limit = spec.strategy?.rollingUpdate?.maxUnavailable ?? 0
-  const unavailable = typeof limit === 'number' ? limit : (Number.parseFloat(limit) * replicas) / 100
+  const { maxSurge, maxUnavailable } = spec.strategy?.rollingUpdate ?? {}
+  const podsOf = (limit: number | string): number =>
+    typeof limit === 'number' ? limit : (Number.parseFloat(limit) * Math.max(1, replicas)) / 100
   const refusal = whyPodsAreRefused(status)
   return {
     name: metadata.name,
     selector: labelSelector(spec.selector),
     replicas,
     availableReplicas: status?.availableReplicas ?? 0,
-    allowsExtraPod: spec.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%',
-    ...(unavailable >= replicas && { mayEndFirst: true }),
+    maxSurge: spec.strategy?.type === 'Recreate' ? 0 : Math.ceil(podsOf(maxSurge ?? '25%')),
+    ...(podsOf(maxUnavailable ?? 0) >= replicas && { mayEndFirst: true }),
     ...(spec.template?.spec?.nodeName ? { isPinned: true } : {}),
     ...(refusal !== null && { refusal }),
   }

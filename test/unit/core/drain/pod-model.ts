@@ -87,7 +87,7 @@ export class PodModel {
     const cluster = {
       budgets: () => request(() => []),
       workload: () => request(() => ({ ...WORKLOAD, wanted: this.#wanted })),
-      allPods: async () => ({ of: () => this.podsSeen(2 * lagMs) }),
+      allPods: async () => ({ of: () => this.podsSeen(2 * lagMs), detachedOf: () => [] }),
       watchAllPods: () => ({ close: () => undefined }),
       recentNodes: async () => cached(),
       nodesSince: async (version: string) => {

@@ -11,7 +11,7 @@ const WEB: DeploymentRecord = {
   selector: { matchLabels: {}, matchExpressions: [] },
   replicas: 1,
   availableReplicas: 1,
-  allowsExtraPod: true,
+  maxSurge: 1,
 }
 const OLD = aPod({
   controller: null,
@@ -59,7 +59,7 @@ it.each([
   ['a volume for one pod', WEB, 'data', 'ReadWriteOncePod', 'its claim data'],
   ['a volume for one writer and many readers', WEB, 'data', 'ReadWriteOnce,ReadOnlyMany', 'its claim data'],
   ['a volume that is only read', WEB, 'data', 'ReadOnlyMany', null],
-  ['the strategy Recreate', { ...WEB, allowsExtraPod: false }, 'data', 'ReadOnlyMany', 'Recreate'],
+  ['the strategy Recreate', { ...WEB, maxSurge: 0 }, 'data', 'ReadOnlyMany', 'Recreate'],
   ['a fixed node', { ...WEB, isPinned: true as const }, 'data', 'ReadOnlyMany', 'nodeName'],
   ['no Deployment', null, 'data', 'ReadOnlyMany', 'does not belong to a Deployment'],
 ])('decides whether two pods may run together: %s', (_, deployment, name, mode, why) => {

@@ -29,8 +29,6 @@ describe('a disruption budget', () => {
   const POD = aPod({ nodeName: 'w-1', controller, labels: { app: 'web', 'pod-template-hash': 'abc' } })
   const TWIN = { ...POD, name: 'web-2', uid: 'twin', nodeName: 'w-2' }
   const NEAR = { ...TWIN, nodeName: 'w-1' }
-  const SINGLE = { ...POD, name: 'mail', uid: 'mail', controller: { ...controller, name: 'mail-abc' } }
-  const MAIL = { ...SINGLE, labels: { 'pod-template-hash': 'abc' } }
   const COUNTS = { expectedPods: 2, currentHealthy: 2, desiredHealthy: 2, disruptionsAllowed: 0 }
   const ALL: BudgetRecord = { namespace: 'shop', name: 'web', selector: WEB, minAvailable: 2, ...COUNTS }
   const SPARE = { ...ALL, minAvailable: 1, desiredHealthy: 1, disruptionsAllowed: 1 }
@@ -63,7 +61,16 @@ describe('a disruption budget', () => {
   }
 
   it.each<[string, BudgetRecord, Changes, string?]>([
-    ['needs all its pods', ALL, {}, 'budgetNeverAllows'],
+    ['needs all its pods, whose successors start first', ALL, {}],
+    ['needs all its pods, without drain.startFirst', ALL, { startFirst: [] }, 'budgetNeverAllows'],
+    ['needs all its pods, without the role', ALL, WITHOUT_ROLE, 'budgetNeverAllows'],
+    ['needs all its pods, without room for another', ALL, { tied: [POD] }, 'budgetNeverAllows'],
+    [
+      'needs all its pods, and one crashes',
+      { ...ALL, expectedPods: 3, desiredHealthy: 3 },
+      { pods: [POD, TWIN, { ...CRASHING, uid: 'third' }] },
+      'budgetNeverAllows',
+    ],
     ['can spare a pod', SPARE, {}],
     ['needs all its pods, which the drain may delete', ALL, { onBlocked: 'force' }],
     ['needs all its pods, whose node may go last', ALL, { onBlocked: 'quarantine' }],
@@ -102,8 +109,8 @@ describe('a disruption budget', () => {
     expect(harmsOf([budget], changes)).toMatchObject(code ? [{ level: 'refusal', code }] : [])
   })
 
-  it('is refused beside a second one, which no force passes', () => {
-    const found = harmsOf([SPARE, { ...SPARE, name: 'all' }], { onBlocked: 'force' })
+  it.each([SPARE, ALL])('is refused beside a second one, which no force or successor passes', (budget) => {
+    const found = harmsOf([budget, { ...SPARE, name: 'all' }], { onBlocked: 'force' })
 
     expect(found).toMatchObject([{ level: 'refusal', code: 'overlappingBudgets' }])
   })
@@ -111,9 +118,8 @@ describe('a disruption budget', () => {
   const [SELECT, GROW, LOWER] = [/first: add .* to drain\.startFirst$/, /minReplicas of its HPA/, /^lower/]
 
   it.each<[string, BudgetRecord, Changes, RegExp[]]>([
-    ['of a Deployment', ALL, {}, [SELECT, GROW, LOWER]],
-    ['beside a single replica', ALL, { pods: [POD, TWIN, MAIL] }, [GROW, /startFirst \(risk: .* auto/, LOWER]],
-    ['without the role', ALL, WITHOUT_ROLE, [/grant the role .*, and add .* to drain\.startFirst/, GROW, LOWER]],
+    ['of a Deployment', ALL, { startFirst: [] }, [SELECT, GROW, LOWER]],
+    ['without the role', ALL, WITHOUT_ROLE, [/first\.yaml\)$/, GROW, LOWER]],
     ['of one pod, without the role', ONE, { pods: [POD], ...WITHOUT_ROLE }, [/first\.yaml\)$/, GROW, LOWER]],
     ['of a Deployment without a surge', ALL, because('its Deployment has maxSurge 0'), [GROW, LOWER]],
     ['of a StatefulSet', ALL, { pods: [POD, TWIN].map(ofSet) }, [GROW, LOWER]],
