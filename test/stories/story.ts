@@ -28,6 +28,8 @@ export interface Story {
   readonly room?: number | undefined
   /** The nodes are in zone 0, 1 and so on, in turn. */
   readonly zones?: number | undefined
+  /** Each node offers so many of `nvidia.com/gpu`. */
+  readonly gpus?: number
   /** From the stop of a machine until its kubelet runs again. Default: 55. */
   readonly machineSeconds?: number
   /** The clock of each changed node is so far ahead. Negative if it is behind. */
@@ -129,6 +131,10 @@ export interface App {
   readonly annotations?: Readonly<Record<string, string>>
   /** A Deployment with the strategy `Recreate`. */
   readonly isRecreated?: true
+  /** Of its rolling update. Default: 25 %. */
+  readonly maxSurge?: number
+  /** A quota with a scope, which noderoll cannot read, admits so many of its pods. */
+  readonly quota?: number
   /** A pod is Ready only while most of its pods run. */
   readonly quorum?: true | undefined
   /** A pod that starts during a rollout is not Ready until a person has come, a minute after its end. */
@@ -225,6 +231,7 @@ export interface BadChange {
    * - `no resolver`, `small packets`: it has lost its resolver, or its paths drop large packets. Only a test pod notices.
    * - `no image`: it cannot pull the image of `app`.
    * - `no disks`: no volume attaches to it.
+   * - `no gpu`: it offers none of its `gpus`.
    * - `flaps`: its pods are not Ready for 100 of each 150 s.
    * - `fails clients`: a pod of `app` is Ready there, but the apps that use it fail.
    */
@@ -237,6 +244,7 @@ export interface BadChange {
     | 'small packets'
     | 'no image'
     | 'no disks'
+    | 'no gpu'
     | 'fails clients'
     | 'flaps'
   /** Default: all apps but DaemonSets. */
@@ -257,6 +265,8 @@ export type Moment =
   | `${string} is tainted`
   | `${string} is empty`
   | `run ${number} ends`
+  // Only in a story of drains.
+  | `${keyof Activities} begins`
 
 export interface LifeEvent {
   readonly what:

@@ -43,13 +43,17 @@ export async function expectedTest(
 
   // What no other node could try must simply work.
   const isTried = best.passed.length > 0
-  const dnsNodes = (await readDns(step)).pods.flatMap(({ node, address }) => (address ? node : []))
+  const dnsNodes = (await readDns(step)).pods.flatMap(({ node, address }) =>
+    address || names.includes(node) ? node : [],
+  )
   const isDnsUntried =
     !isTried ||
     (best.passed.includes('api') && witnesses.length === 1 && !dnsNodes.some((name) => name !== witnesses[0]?.name))
   const basics: PodCheck[] = [
     ...(isTried ? [] : (['start', 'api'] as const)),
-    ...(isDnsUntried && dnsNodes.some((name) => !names.includes(name)) ? (['dns'] as const) : []),
+    ...(isDnsUntried && names.every((name) => dnsNodes.some((other) => other !== name))
+      ? (['dns', 'pod'] as const)
+      : []),
   ]
   if (basics.length === 0) return best
   return {

@@ -1,9 +1,10 @@
 import { type Remedy, risky, safestFirst } from '../findings/remedy.ts'
 import type { PodRecord } from '../model/pods.ts'
 import { withoutKind } from '../model/workload-state.ts'
+import { waysToLose } from '../offer/losses.ts'
 import { nameToLose } from '../offer/pod-checks.ts'
 import { bounded, sayNames } from '../text/lists.ts'
-import { byWorkload } from '../workloads/workload.ts'
+import { byWorkload, isDaemonSet } from '../workloads/workload.ts'
 
 /** Returns the command and the workflow that bring these nodes back. */
 export function uncordoning(
@@ -20,10 +21,12 @@ export function uncordoning(
 }
 
 export function waysPastPods(pods: readonly PodRecord[]): Remedy[] {
-  const ignore = bounded([...byWorkload(pods).keys()].map(withoutKind))
+  const ids = [...byWorkload(pods).keys()]
+  const ofOffer = waysToLose(ids.filter(isDaemonSet).map((id) => ({ name: withoutKind(id) })))
+  const ignore = bounded(ids.filter((id) => !isDaemonSet(id)).map(withoutKind))
   const text = `if the node is not the cause, add ${sayNames(ignore)} to drainNodes.ignore`
   const risk = 'a node that cannot run these pods can pass'
-  return ignore.length === 0 ? [] : [risky('accept', { text, spec: { drainNodes: { ignore } }, risk })]
+  return ignore.length === 0 ? ofOffer : [...ofOffer, risky('accept', { text, spec: { drainNodes: { ignore } }, risk })]
 }
 
 /** Returns the ways on after a stop, the safest first. */

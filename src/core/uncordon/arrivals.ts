@@ -9,11 +9,21 @@ import { isIgnored } from '../model/terms.ts'
 import { withoutKind } from '../model/workload-state.ts'
 import { isWatched } from '../offer/offer-of-node.ts'
 import { labelsOf, selectsNode, untolerated } from '../offer/placement.ts'
-import { hasSurvivedStart, isAtLeast, timingOf } from '../workloads/pod-health.ts'
+import {
+  hasSurvivedStart,
+  isAtLeast,
+  isCreatedSince,
+  isServing,
+  outagePatience,
+  showsFault,
+  timingOf,
+} from '../workloads/pod-health.ts'
 import { isDaemonSet, workloadOf } from '../workloads/workload.ts'
 
 /** The scheduler has then tried each Pending pod again: its longest back-off is 10 s. */
 const SCHEDULER_SECONDS = 15
+/** A watch lasts at most so many times `workloads.timeout`. */
+export const MOST_TIMEOUTS = 2
 
 export interface Trial {
   readonly node: NodeRecord
@@ -26,18 +36,20 @@ export interface Trial {
   readonly openSeconds: number
   readonly policy: WorkloadPolicy
   readonly drain: NodeDrain | undefined
+  readonly mayLose: readonly string[]
+  readonly nowMs: number
 }
 
 /** Returns the pods on the node that have not yet shown that they work. */
 export function unprovenPods(trial: Trial): PodRecord[] {
-  const { pods, before, openSeconds, policy } = trial
+  const { pods, before, openSeconds, policy, mayLose } = trial
+  const daemonSets = (before.offer.daemonSets ?? []).map(podName).filter((name) => !mayLose.includes(name))
   const timing = timingOf(policy)
   const isProven = (pod: PodRecord): boolean => isAtLeast('proven', pod, timing)
   return pods.filter((pod) => {
     const id = workloadOf(pod)
     if (id === null || !counts(pod, trial)) return false
-    if (isDaemonSet(id))
-      return before.offer.daemonSets?.some((one) => podName(one) === withoutKind(id)) && !hasSurvivedStart(pod, timing)
+    if (isDaemonSet(id)) return daemonSets.includes(withoutKind(id)) && !hasSurvivedStart(pod, timing)
     // In a busy cluster, pods never stop arriving. A late one counts only as the first of a workload that must return.
     const isEarly = (pod.ageSeconds ?? 0) >= openSeconds - SCHEDULER_SECONDS
     const isOwed = before.served?.includes(id) && !pods.some((one) => workloadOf(one) === id && isProven(one))
@@ -47,15 +59,37 @@ export function unprovenPods(trial: Trial): PodRecord[] {
 
 /** Returns the Pending pods that may still come to this node, or must. */
 export function expectedPods(trial: Trial): PodRecord[] {
-  const { node, pods, unplaced, otherNodes, before, openSeconds } = trial
+  const { node, pods, unplaced, otherNodes, before, openSeconds, nowMs } = trial
   const mustCome = (pod: PodRecord): boolean => {
     const [id, others] = [workloadOf(pod) ?? '', otherNodes.filter((one) => fits(pod, one))]
-    const wasHere = before.served?.includes(id) ?? others.length === 0
+    const isNew = isCreatedSince(pod, before.offer.atMs ?? 0, nowMs)
+    const wasHere = isNew && (before.served?.includes(id) ?? others.length === 0)
     return wasHere && !others.some((one) => one.unschedulable) && !pods.some((one) => workloadOf(one) === id)
   }
   return unplaced.filter(
     (pod) => counts(pod, trial) && fits(pod, node) && (openSeconds < SCHEDULER_SECONDS || mustCome(pod)),
   )
+}
+
+/**
+ * Tells whether the watch ends before its time limit, or after it. `earlier` are the UIDs of the pods from before this
+ * trial. A back-off hides a repair, and also the return of a server. So a fault counts only if it is newer than both.
+ */
+export function outlookOf(
+  unproven: readonly PodRecord[],
+  { pods, openSeconds, policy }: Trial,
+  earlier: readonly string[],
+): 'fails' | 'recovers' | 'open' {
+  const timing = timingOf(policy)
+  const steady = pods.filter((pod) => isAtLeast('steady', pod, timing))
+  const calmSeconds = Math.min(openSeconds, ...steady.map(({ readySeconds }) => readySeconds ?? Infinity))
+  const awaitsRestart = ({ crash }: PodRecord): boolean => (crash?.beganSeconds ?? 0) > calmSeconds
+  const fails = (pod: PodRecord): boolean =>
+    showsFault(pod, timing) && (pod.crash ? !awaitsRestart(pod) : !earlier.includes(pod.uid))
+  const lacking = unproven.filter((pod) => !isServing(pod))
+  if (lacking.length > 0 && lacking.every(fails) && openSeconds >= outagePatience(timing)) return 'fails'
+  const hasTime = openSeconds > 0 && openSeconds < MOST_TIMEOUTS * policy.timeoutSeconds
+  return hasTime && unproven.length > 0 && lacking.every(awaitsRestart) ? 'recovers' : 'open'
 }
 
 /** All workloads count, because a pod that has left another node can return to this one. */

@@ -7,6 +7,8 @@ import { DRAIN_POOL } from '../../core/model/node-drain.ts'
 import { NO_SETTINGS } from '../../core/model/pool.ts'
 import type { NodeTest } from '../../core/model/test-pod.ts'
 import { notTested } from '../../core/offer/pod-checks.ts'
+import { MOST_TIMEOUTS } from '../../core/uncordon/arrivals.ts'
+import { hasRebooted } from '../../core/uncordon/before.ts'
 import { workloadPolicy } from '../../core/workloads/workload.ts'
 import { thisRollout } from '../phases/begin.ts'
 import { SLACK_SECONDS, type StepOptions, step } from '../steps.ts'
@@ -56,7 +58,7 @@ export async function returnNode(
     let healthy = await verify()
     const verified = healthy.node ?? { name, bootId: null }
     const trial = { ...job, verified, before, drain: spec.job?.drain }
-    const served = await step('tryNode', within(workloadPolicy(spec).timeoutSeconds), trial)
+    const served = await step('tryNode', within((MOST_TIMEOUTS + 1) * workloadPolicy(spec).timeoutSeconds), trial)
     if (served === null) {
       await endTrial(spec, name, 'broken off')
       continue
@@ -74,7 +76,7 @@ export async function returnNode(
       ...(gap ? [`its network is ${gap}`] : []),
       ...healthy.warnings,
     ]
-    return { state: 'inService', isCordoned, hasRebooted: back.hasRebooted || boots > 1, workloads: served, warnings }
+    return { state: 'inService', isCordoned, hasRebooted: hasRebooted(before, verified), workloads: served, warnings }
   }
   throw failure('VerifyFailed', `${name} went down ${MOST_BOOTS} times after its checks`)
 }

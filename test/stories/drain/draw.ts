@@ -4,7 +4,7 @@ import { type Dice, diceOf } from '../dice.ts'
 import { DNS } from '../draw-test-pod.ts'
 import type { App, BadChange, LifeEvent, Symptom } from '../story.ts'
 import type { Joining } from '../world/machine.ts'
-import { type Asked, type DrainStep, type DrainStory, loopOver, MOVE, newPool } from './story.ts'
+import { type Asked, checkedLoopOver, type DrainStep, type DrainStory, MOVE, newPool } from './story.ts'
 
 /** Keeps these stories apart from the resizes of the same seed. */
 const OF_DRAINS = 3
@@ -55,7 +55,7 @@ function asLoop(story: DrainStory, { chance, pick, apps }: Stage): DrainStory {
   const store = chance(0.5) && ({ name: 'store', kind: 'StatefulSet', on: nodes, onlyOn: nodes, apart: true } as const)
   const app = store ? store.name : pick(...apps.slice(0, 4)).name
   const bad = chance(0.7) && { app, symptom: pick<BadChange['symptom']>('crash', 'unready', 'no image') }
-  return withTrouble({ ...story, steps: loopOver(nodes) }, { apps: store ? [store] : [], bad })
+  return withTrouble({ ...story, steps: checkedLoopOver(nodes) }, { apps: store ? [store] : [], bad })
 }
 
 function appsOf({ pick, chance }: Dice, nodes: number): App[] {

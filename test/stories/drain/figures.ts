@@ -2,7 +2,7 @@ import { inThreads, upTo } from '../in-threads.ts'
 import { type Downtimes, downtimesOf, outageSeconds } from '../outage-seconds.ts'
 import { type DrainKind, drainStoryOf } from './draw.ts'
 import { DrainPlayer, tellDrains } from './player.ts'
-import { type DrainEnd, isMove } from './story.ts'
+import { AT_BAD_NODE, type DrainEnd, isMove } from './story.ts'
 
 const ALWAYS = ['unexplained', 'false_all_clears', 'false_done', 'needless_stops', 'limits_broken', 'damage']
 /** One round of probes. */
@@ -10,7 +10,7 @@ const NOISE_SECONDS = 10
 
 interface Summary {
   readonly down: Downtimes
-  /** True if each job of the story was a success. */
+  /** True if each job of the story was a success, or has kept a broken node out of service. */
   readonly isSuccess: boolean
   readonly isFalse: boolean
 }
@@ -64,7 +64,9 @@ function wrongFiguresOf(ends: readonly DrainEnd[]): string[] {
 function summaryOf(ends: readonly DrainEnd[]): Summary {
   return {
     down: downtimesOf(ends[0]?.downSeconds ?? {}, (app) => Boolean(ends[0]?.places[app]?.length)),
-    isSuccess: ends.every(({ type, doubts }) => type === 'done' && !doubts?.length),
+    isSuccess: ends.every(
+      ({ type, doubts, verdict }) => (type === 'done' && !doubts?.length) || verdict === AT_BAD_NODE,
+    ),
     isFalse: ends.some(({ wrongs }) => wrongs.some(({ kind }) => kind === 'false_done' || kind === 'false_all_clears')),
   }
 }

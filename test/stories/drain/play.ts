@@ -7,19 +7,22 @@ import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.ts'
 import { failedOf } from '../../../src/api/failures.ts'
 import type { NoticeJob } from '../../../src/api/notices.ts'
 import type { RolloutResult } from '../../../src/api/results.ts'
+import type { UncordonResult } from '../../../src/api/uncordon.ts'
 import { readNoticeSettings } from '../../../src/worker/notice-settings.ts'
 import { currentRollout } from '../../../src/workflows/cluster-rollout.ts'
 import { nodeNotice } from '../../../src/workflows/node-notice.ts'
 import { clusterStatus, planRollout } from '../../../src/workflows/read-only.ts'
 import { releaseCluster } from '../../../src/workflows/release-cluster.ts'
+import { uncordonNodes } from '../../../src/workflows/uncordon-nodes.ts'
 import { Belongings } from '../judge/belongings.ts'
 import { censusOf } from '../judge/census.ts'
 import { judgeDrain } from '../judge/judge-drain.ts'
+import { judgeUncordon } from '../judge/judge-uncordon.ts'
 import { NewOutages } from '../judge/new-outages.ts'
 import { nodeStatesOf } from '../judge/node-states.ts'
 import { Witness } from '../judge/witness.ts'
-import { NEW_SIZE } from '../sizes.ts'
 import { acceptanceOf, orIncomplete, specOf, TARGET, typeOf, withFields } from '../spec.ts'
+import type { Moment } from '../story.ts'
 import { later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.ts'
 import { asPayload, Execution, type StoryWorker } from '../virtual/execution.ts'
 import { CancellationScope } from '../virtual/sdk.ts'
@@ -30,6 +33,7 @@ import { kubectl } from '../world/kubectl.ts'
 import { type Controls, scheduleLife } from '../world/life.ts'
 import { LonePodOwner } from '../world/lone-pods.ts'
 import type { Machine } from '../world/machine.ts'
+import { patch, uncordonWhenReady } from '../world/maintenance.ts'
 import { announce } from '../world/notices.ts'
 import { START_SECONDS, World } from '../world/world.ts'
 import { type Asked, commandOf, type DrainEnd, type DrainStep, type DrainStory, type PlayedDrains } from './story.ts'
@@ -37,31 +41,22 @@ import { type Asked, commandOf, type DrainEnd, type DrainStep, type DrainStory, 
 const CLUSTER = { cluster: TARGET.cluster, kubernetes: TARGET.kubernetes }
 const WITHOUT_MACHINES = { ...CLUSTER, machines: { provider: 'nodes' } }
 
-const READY_MS = 10_000
 /** The age of the lone pods at the first step. */
 const LONE_SECONDS = 120
 
-type Told = Pick<DrainEnd, 'type' | 'said' | 'result' | 'remedies' | 'doubts' | 'notice'>
-type Job = Extract<DrainStep, { do: 'drain' | 'resize' | 'release' | 'notice' | 'look' }>
+type Told = Pick<DrainEnd, 'type' | 'said' | 'result' | 'remedies' | 'doubts' | 'notice' | 'uncordon'>
+type Job = Extract<DrainStep, { do: 'drain' | 'uncordon' | 'resize' | 'release' | 'notice' | 'look' }>
 
 export function playDrains(story: DrainStory): Promise<PlayedDrains> {
   resetClock(story.isExact === true)
   const user = new User(story)
-  return runUntil(user.doAll(), () => user.execution?.wake() ?? false)
-}
-
-/** Restarts a machine with the change of the story, and uncordons its node once that is Ready. */
-async function maintain(machine: Machine): Promise<void> {
-  await machine.stop()
-  machine.offering = NEW_SIZE
-  await machine.start()
-  await sleep(READY_MS)
-  await machine.setCordon(false)
+  return runUntil(user.doAll(), () => user.executions.some((one) => one.wake()))
 }
 
 /** The person who drains the nodes. */
 class User implements Controls {
-  execution: Execution | undefined
+  /** Those that run. */
+  executions: Execution[] = []
   readonly #story: DrainStory
   readonly #world: World
   readonly #belongings: Belongings
@@ -78,7 +73,7 @@ class User implements Controls {
   }
 
   cancel(now: boolean): void {
-    if (this.#isInJob) this.execution?.send('cancel', { now })
+    if (this.#isInJob) this.executions.at(-1)?.send('cancel', { now })
   }
 
   loseWorker(): void {
@@ -89,20 +84,27 @@ class User implements Controls {
   async doAll(): Promise<PlayedDrains> {
     const world = this.#world
     await this.#build()
-    const ends: DrainEnd[] = []
+    const ends: Promise<DrainEnd>[] = []
+    let last: DrainEnd | undefined
     for (const [at, step] of this.#story.steps.entries()) {
       // The control of the judge has deleted nodes.
       if (world.isCalm) break
-      if (step.onlyAfterStop && ends.at(-1)?.type === 'done') continue
-      if (step.onlyAfterDone && ends.some(({ type }) => type !== 'done')) continue
+      if (step.onlyAfterStop && last?.type === 'done') continue
+      if (step.onlyAfterDone && last && last.type !== 'done') continue
       if (at > 0) await sleep((step.pause ?? 120) * 1000)
       if (step.do === 'kubectl') await kubectl(world, step.words)
-      else if (step.do === 'maintain') await maintain(world.machine(step.node))
+      else if (step.do === 'patch') void patch(world, step.node, step)
+      else if (step.do === 'maintain') await patch(world, step.node).then(() => uncordonWhenReady(world, step.node))
+      else if (step.do === 'uncordon' && !('tryNode' in this.#worker.activities))
+        for (const node of step.asked.names ?? []) await uncordonWhenReady(world, node)
       else if (step.do === 'repair') world.faults.repair()
-      else ends.push(await this.#run(step, ends.at(-1)))
+      else {
+        ends.push(this.#run(step, last))
+        if (!step.isInBackground) last = await ends.at(-1)
+      }
       world.kubelets.syncAll()
     }
-    return { ends, timeline: world.timeline }
+    return { ends: await Promise.all(ends), timeline: world.timeline }
   }
 
   async #build(): Promise<void> {
@@ -149,11 +151,15 @@ class User implements Controls {
       tries: Object.fromEntries(this.#owners.map(({ given, tries }) => [given.name, [...tries]])),
       places: Object.fromEntries(story.apps.map(({ name }) => [name, placesOf(name).sort()])),
       fewest: witness.fewest,
+      most: witness.most,
+      handedBack: [...witness.handedBack],
       downSeconds: witness.downSeconds,
       seconds: Math.round(seconds() - began),
       statusAfter: job.looksAfter && (await this.#call(clusterStatus, job.do === 'resize' ? TARGET : WITHOUT_MACHINES)),
     }
     world.moments.emit('run 1 ends')
+    if (job.do === 'uncordon')
+      return { ...end, ...judgeUncordon({ ...end, world, selected: this.#selectedBy(job.asked), atStart, spec }) }
     if (asked === undefined) return { ...end, verdict: job.do, wrongs: [] }
     const selected = this.#selectedBy(asked)
     return {
@@ -163,7 +169,7 @@ class User implements Controls {
   }
 
   #specOf(job: Job): object {
-    if (job.do === 'drain') return { ...CLUSTER, ...job.spec, drainNodes: job.asked }
+    if (job.do === 'drain' || job.do === 'uncordon') return { ...CLUSTER, ...job.spec, drainNodes: job.asked }
     const pools = { worker: { offering: 'large', select: { labels: { pool: 'old' } } } }
     return job.do === 'resize'
       ? specOf(this.#world.story, { spec: { pools, ...job.spec } }, undefined)
@@ -211,6 +217,10 @@ class User implements Controls {
     const memo = job.do === 'drain' ? { command: [...commandOf(job.asked), '--file', 'SPEC'] } : undefined
     this.#isInJob = true
     try {
+      if (job.do === 'uncordon') {
+        const uncordon = await this.#call(uncordonNodes, spec)
+        return { type: 'done', said: uncordon.nodes.flatMap((one) => one.warnings).join('\n'), uncordon, remedies: [] }
+      }
       const result = await this.#call(
         (one) => orIncomplete(currentRollout(one)),
         { ...acceptanceOf(this.#world.story), ...spec },
@@ -220,9 +230,15 @@ class User implements Controls {
       return { type: typeOf(result), said: result.warnings.join('\n'), result, doubts, remedies: [] }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
-      const result = asPayload(error.details?.[0] as RolloutResult | undefined)
+      const result = asPayload(error.details?.[0] as (RolloutResult & { uncordon?: UncordonResult }) | undefined)
       const remedies = failedOf(error, 'the drain').remedies ?? []
-      return { type: error.type ?? '', said: error.message, result: result?.outcome && result, remedies }
+      return {
+        type: error.type ?? '',
+        said: error.message,
+        result: result?.outcome && result,
+        uncordon: result?.uncordon,
+        remedies,
+      }
     } finally {
       this.#isInJob = false
     }
@@ -247,7 +263,17 @@ class User implements Controls {
   }
 
   async #call<T>(workflow: (spec: unknown) => Promise<T>, spec: object, memo?: object): Promise<T> {
-    this.execution = new Execution(() => this.#worker, this.#world.trace, memo)
-    return asPayload(await CancellationScope.nonCancellable(() => workflow(asPayload(spec))))
+    const trace = (line: string): void => {
+      this.#world.trace(line)
+      this.#world.moments.emit(`${line.split(':')[0]} begins` as Moment)
+    }
+    const execution = new Execution(() => this.#worker, trace, memo)
+    this.executions.push(execution)
+    try {
+      return asPayload(await CancellationScope.nonCancellable(() => workflow(asPayload(spec))))
+    } finally {
+      this.executions = this.executions.filter((one) => one !== execution)
+      Execution.current = this.executions.at(-1) ?? execution
+    }
   }
 }

@@ -3,19 +3,21 @@
 import type { ClusterStatus, PlanReport } from '../../../src/api/activities.ts'
 import type { NoticeResult } from '../../../src/api/notices.ts'
 import type { RolloutResult } from '../../../src/api/results.ts'
+import type { UncordonResult } from '../../../src/api/uncordon.ts'
 import type { Remedy } from '../../../src/core/findings/remedy.ts'
 import type { Story, Wrong } from '../story.ts'
 import type { Autoscaler } from '../world/autoscalers.ts'
 import type { CronJob } from '../world/cron-jobs.ts'
 import type { Try } from '../world/lone-pods.ts'
 import type { Joining } from '../world/machine.ts'
+import type { Patch } from '../world/maintenance.ts'
 import type { Announced } from '../world/notices.ts'
 
 type Shared = 'nodes' | 'control' | 'room' | 'zones' | 'apps' | 'forbidden' | 'network' | 'bad' | 'life'
 type Options = 'hasNoControl' | 'isExact' | 'apiSeconds' | 'isGroup' | 'mayNotPatchPods'
 
 /** The first nodes are the pool `old`. A bad change is in the pool `new`, or comes with a resize. */
-export interface DrainStory extends Pick<Story, Shared | Options | 'lonePods'> {
+export interface DrainStory extends Pick<Story, Shared | Options | 'lonePods' | 'gpus' | 'machineSeconds'> {
   /** The nodes n-1, n-2 and so on. */
   readonly added?: readonly Joining[] | undefined
   /** They join so long before the first step. Default: 60. */
@@ -37,6 +39,10 @@ export interface Asked {
 
 export type DrainStep = (
   | { readonly do: 'drain'; readonly asked: Asked; readonly spec?: object }
+  /** A version without `noderoll uncordon` waits for Ready, uncordons with kubectl, and has no end for this step. */
+  | { readonly do: 'uncordon'; readonly asked: Asked; readonly spec?: object }
+  /** Begins a maintenance with the bad change, if there is one, and does not wait for its reboots. */
+  | ({ readonly do: 'patch'; readonly node: string } & Patch)
   /** Runs `noderoll release` without a spec. */
   | { readonly do: 'release' }
   /** Gives the old pool a new size. With `isGroup`, that replaces its machines. */
@@ -55,7 +61,9 @@ export type DrainStep = (
   readonly onlyAfterStop?: true
   /** The user adds the fields of the last stop's first remedy of this kind to the spec. */
   readonly follows?: Remedy['kind']
-  /** It takes place only if no job has stopped. */
+  /** The next step does not wait for the end of this job. */
+  readonly isInBackground?: true
+  /** It takes place only if the last job was done. */
   readonly onlyAfterDone?: true
   /** The user also runs `noderoll status` after it. */
   readonly looksAfter?: true
@@ -86,6 +94,8 @@ export interface DrainEnd extends NodeStates {
   readonly result?: RolloutResult | undefined
   /** The result of a notice, or the details of its failure. */
   readonly notice?: Partial<NoticeResult> | undefined
+  /** Missing if the uncordon was refused. */
+  readonly uncordon?: UncordonResult | undefined
   readonly remedies: readonly Remedy[]
   /** The codes of the doubts of a move that is done. */
   readonly doubts?: readonly string[] | undefined
@@ -109,6 +119,10 @@ export interface DrainEnd extends NodeStates {
   /** By app: the nodes of its Ready pods, their lowest number, and the time without one. */
   readonly places: Readonly<Record<string, readonly string[]>>
   readonly fewest: Readonly<Record<string, number>>
+  /** By app: the most pods that it has had at once, apart from terminating ones. */
+  readonly most: Readonly<Record<string, number>>
+  /** The apps whose detached pod has got its label back before its eviction. */
+  readonly handedBack: readonly string[]
   readonly downSeconds: Readonly<Record<string, number>>
   readonly seconds: number
 }
@@ -118,13 +132,24 @@ export interface PlayedDrains {
   readonly timeline: readonly string[]
 }
 
+export const AT_BAD_NODE = 'stop at a bad node'
+
 export const MOVE = { selector: 'pool=old', to: 'pool=new' } as const
 
 export function newPool(count: number, fields: Partial<Joining> = {}): Joining[] {
   return Array.from({ length: count }, () => ({ pool: 'new', ...fields }))
 }
 
-/** The shell loop of the manual. It ends at the first drain that stops. */
+/** The shell loop of the manual. It ends at the first command that stops. `spec` is that of each uncordon. */
+export function checkedLoopOver(nodes: readonly string[], spec: object = {}): DrainStep[] {
+  return nodes.flatMap((node) => [
+    { do: 'drain', asked: { names: [node] }, pause: 3, onlyAfterDone: true },
+    { do: 'patch', node, pause: 1, onlyAfterDone: true },
+    { do: 'uncordon', asked: { names: [node] }, spec, pause: 1, onlyAfterDone: true },
+  ])
+}
+
+/** That loop with `kubectl uncordon`. */
 export function loopOver(nodes: readonly string[]): DrainStep[] {
   return nodes.flatMap((node) => [
     { do: 'drain', asked: { names: [node] }, pause: 3, onlyAfterDone: true },

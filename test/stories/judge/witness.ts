@@ -17,6 +17,9 @@ export class Witness {
   /** The apps whose last Ready pod noderoll has taken, each with the reason why a plan may have missed that. */
   readonly outages = new Map<string, Wrong['cause']>()
   readonly fewest: Record<string, number> = {}
+  readonly most: Record<string, number> = {}
+  /** The apps whose detached pod has got its label back during a drain. */
+  readonly handedBack = new Set<string>()
   readonly harms: Harms
   readonly workingAtStart: readonly RunningApp[]
   readonly crashOutages: CrashOutages
@@ -46,6 +49,8 @@ export class Witness {
       world.store.subscribe(({ resource, object }) => {
         const app = resource === PODS && world.apps.get(object.metadata.labels?.app ?? '')
         if (!app) return
+        const { labels = {} } = object.metadata
+        if (labels['noderoll.io/detached'] && labels['pod-template-hash']) this.handedBack.add(app.name)
         this.#count(app)
         this.harms.look(app)
         this.#longOutages.look(app)
@@ -63,6 +68,7 @@ export class Witness {
   #count(app: RunningApp): void {
     const [{ name, ready }, since] = [app, this.#downSince.get(app) ?? seconds()]
     this.fewest[name] = Math.min(ready, this.fewest[name] ?? Infinity)
+    this.most[name] = Math.max(app.pods.length + app.pending.length, this.most[name] ?? 0)
     this.crashOutages.look(app)
     if (ready === 0) this.#downSince.set(app, since)
     else if (this.#downSince.delete(app)) this.#addOutage(app, since)

@@ -70,8 +70,26 @@ function wayBack(step: DrainStep, node: string, created: Partial<LifeEvent>, mor
   }
 }
 
+/** Each drain that is done gets its reboot and its uncordon. Its end then shows what the world has lost after these. */
+const loop: Way = async (thing, fields, ...then) => {
+  const steps = [{}, ...then].flatMap((one) => [
+    { ...W1, spec: { ...NO_TEST_POD, ...fields }, ...one },
+    { do: 'patch', node: 'w-1', pause: 1, onlyAfterDone: true },
+    { ...W1, do: 'uncordon', spec: NO_TEST_POD, pause: 1, onlyAfterDone: true },
+  ])
+  const ends = await playDrains({ ...clusterWith(thing), steps: steps as DrainStep[] })
+  return ends.flatMap((end, at) => {
+    if (end.type !== 'done') return end
+    if (end.uncordon) return []
+    const { uncordon, erased, tries, mostAtOnce } = ends[at + 1] as DrainEnd
+    expect(uncordon?.isDone).toBe(true)
+    return { ...end, erased, tries, mostAtOnce }
+  }) as Ends
+}
+
 const WAYS = {
   'a drain': job(W1),
+  'a loop': loop,
   'a move': job(A_MOVE, { added: newPool(1) }),
   'a resize': job({ do: 'resize' }),
   'a replacement': job({ do: 'resize' }, { isGroup: true }),
@@ -259,7 +277,14 @@ const losesItsNode: Check = async (way, thing) => {
 }
 
 const inEachJob = (cell: Cell) =>
-  ({ 'a drain': cell, 'a move': cell, 'a resize': cell, 'a replacement': cell, 'a forced resize': cell }) as const
+  ({
+    'a drain': cell,
+    'a loop': cell,
+    'a move': cell,
+    'a resize': cell,
+    'a replacement': cell,
+    'a forced resize': cell,
+  }) as const
 const onEachWayBack = (cell: Cell) => ({ 'the way back of a move': cell, 'the way back of a resize': cell }) as const
 const NOT_ON_THE_NODE = 'a drained node has nothing of this pod'
 const HAS_NO_NODE = 'each pinned pod would lose its only node'

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { play } from '../case.ts'
 import { playDrains } from '../drain/case.ts'
-import { loopOver, MOVE, newPool } from '../drain/story.ts'
+import { checkedLoopOver, loopOver, MOVE, newPool } from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
 import { PATCHED } from '../sizes.ts'
 import type { App, BadChange, End, Story } from '../story.ts'
@@ -12,6 +12,7 @@ type Told = Pick<End, 'type' | 'said' | 'downSeconds' | 'fewest'> & { readonly i
 type Fault = Pick<Story, 'apps' | 'bad' | 'life'>
 
 const SAME_SECONDS = 60
+const LOOP = ['w-1', 'w-2', 'w-3']
 const DB: App = { name: 'db', kind: 'StatefulSet', volume: 'ReadWriteOnce', on: ['w-2'] }
 const WEB: App = { name: 'web', on: ['w-2'] }
 const shop = (more: Partial<App>): App => ({ name: 'shop', on: ['w-4'], ...more })
@@ -31,7 +32,7 @@ async function ofDrains(story: Parameters<typeof playDrains>[0]): Promise<Told> 
   const ends = await playDrains(story)
   const end = ends.at(-1) ?? ends[0]
   // In a loop, the second drain meets the fault.
-  const { downSeconds } = ends[1] ?? end
+  const { downSeconds } = ends.filter(({ uncordon }) => uncordon === undefined)[1] ?? end
   return { ...end, downSeconds, isUp: Object.values(end.places).every((nodes) => nodes.length > 0) }
 }
 
@@ -48,7 +49,9 @@ const JOBS: Record<string, (fault: Fault) => Promise<Told>> = {
     }),
   drain: (fault) =>
     ofDrains({ ...clusterWith(fault, 'n-1'), added: newPool(1), steps: [{ do: 'drain', asked: { names: ['w-2'] } }] }),
-  loop: (fault) => ofDrains({ ...clusterWith(fault, 'w-1'), steps: loopOver(['w-1', 'w-2', 'w-3']) }),
+  loop: (fault) => ofDrains({ ...clusterWith(fault, 'w-1'), steps: loopOver(LOOP) }),
+  'loop with noderoll uncordon': (fault) =>
+    ofDrains({ ...clusterWith(fault, 'w-1'), steps: checkedLoopOver(LOOP, { verify: { testPod: false } }) }),
 }
 
 const ofDb = (symptom: BadChange['symptom'], ...clients: App[]): Fault => ({

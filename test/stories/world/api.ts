@@ -17,14 +17,19 @@ type Body = Record<string, unknown>
 
 const WEBHOOK_IS_DOWN = 'Internal error occurred: failed calling webhook "policy.example.com": no endpoints available'
 
-export function apiOf(registry: Registry, isWebhookDown: () => boolean): Api {
+const NODE_LEASE = /\/kube-node-lease\/leases\/([^?]+)/
+
+/** The Lease of a node is worked out for each read, because its renewals would cost most of a story's time. */
+export function apiOf(registry: Registry, isWebhookDown: () => boolean, renewalOf: (node: string) => Date): Api {
   const call = async (method: string, path: string, body?: unknown): Promise<KubeAnswer> => {
     try {
       if (method === 'PATCH' && path.includes('/pods/') && isWebhookDown())
         throw new ApiError(500, 'InternalError', WEBHOOK_IS_DOWN)
+      const [, name] = NODE_LEASE.exec(path) ?? []
+      const lease = name && { metadata: { name }, spec: { renewTime: renewalOf(name) } }
       return {
         status: 200,
-        body: await asWorld(() => serve(registry, method, path, asPayload(body as Body))),
+        body: lease ?? (await asWorld(() => serve(registry, method, path, asPayload(body as Body)))),
       } as KubeAnswer
     } catch (error) {
       if (!(error instanceof ApiError)) throw error

@@ -75,10 +75,12 @@ export class RunningApp {
     this.#placeFirstPods()
     const selector = { matchLabels: { app: name } }
     const template = { metadata: { labels: { ...given.labels, app: name, version: '0' } }, spec: await this.#podSpec() }
-    const strategy = given.isRecreated && { type: 'Recreate' }
+    const rollingUpdate = { maxSurge: given.maxSurge ?? '25%', maxUnavailable: '25%' }
+    const strategy = given.isRecreated ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate }
     const spec = { selector, template, strategy, ...(kind !== 'DaemonSet' && { replicas }) }
     await api.call('POST', this.#path, { metadata: { name, annotations: given.annotations }, spec })
     if (given.isBalanced || given.balancer) await this.#createService()
+    if (given.quota) this.refusePods(given.quota)
     if (given.denied) this.#denyPods()
     if (!this.#world.story.life?.some(({ what, app }) => what === 'add budget' && app === name)) await this.addBudget()
   }
@@ -125,11 +127,11 @@ export class RunningApp {
     this.#patch({ template: { spec: { nodeSelector: { [HOST]: node } } } })
   }
 
-  refusePods(): void {
+  refusePods(quota = 0): void {
     const { registry, store } = this.#world
     registry.validators.push((resource, { metadata }) => {
       const isNewPod = resource === PODS && !store.find(PODS, 'default', metadata.name)
-      if (isNewPod && metadata.labels?.app === this.name)
+      if (isNewPod && metadata.labels?.app === this.name && this.pods.length + this.pending.length >= quota)
         throw new ApiError(403, 'Forbidden', 'exceeded quota: compute')
     })
   }

@@ -162,6 +162,7 @@ export class Faults {
     if (bad === undefined || app === undefined) return undefined
     const isBad = (one: Machine): boolean => this.#isBad(one)
     if (bad.symptom === 'no pulls' || bad.symptom === 'no resolver' || bad.symptom === 'small packets') return undefined
+    if (bad.symptom === 'no gpu') return undefined
     if (bad.symptom === 'no disks') return app.given.volume && isBad(machine) ? 'stuck' : undefined
     if (bad.symptom === 'fails clients') {
       const { uses } = app.given

@@ -20,6 +20,8 @@ const BOOT_MS = 5_000
 /** Kubernetes notices a silent kubelet after this time, and deletes its pods five minutes later. */
 const SILENT_MS = 45_000
 const TOLERATION_MS = 300_000
+/** Source: Kubernetes, `nodeLeaseRenewIntervalFraction` in pkg/kubelet/kubelet.go. */
+const RENEWAL_SECONDS = 10
 
 /** A fresh node is not Ready until its network plugin runs. */
 export const JOIN_SECONDS = 20
@@ -49,6 +51,9 @@ export class Machine {
   isCordonedByHand = false
   hasFullDisk = false
   losesStop = false
+  hasNewNode = false
+  /** The reboots of a maintenance that have not ended yet. */
+  rebootsAhead = 0
   readonly joining: Joining | undefined
   bootedAt = Number.NEGATIVE_INFINITY
   /** From its stop until its kubelet runs again. */
@@ -56,6 +61,7 @@ export class Machine {
   readonly #world: World
   #bootId = randomUUID()
   #isCordoned = false
+  #silentAt = 0
   #ofAgent: object[] = []
 
   constructor(world: World, name: string, offering = 'small', id = name, joining?: Joining) {
@@ -88,6 +94,12 @@ export class Machine {
 
   get bootId(): string {
     return this.#bootId
+  }
+
+  /** When its kubelet has last renewed the Lease of the node. */
+  get renewedAt(): number {
+    const [first, now] = [Math.max(0, this.bootedAt), this.isUp ? seconds() : this.#silentAt]
+    return now - ((now - first) % RENEWAL_SECONDS)
   }
 
   get isControl(): boolean {
@@ -140,8 +152,9 @@ export class Machine {
   fallSilent(): void {
     const [bootId, { kubelets }] = [this.#bootId, this.#world]
     this.isUp = false
+    this.#silentAt = seconds()
     later(() => {
-      if (this.#bootId !== bootId) return
+      if (this.#bootId !== bootId || !this.#world.store.find(NODES, '', this.name)) return
       this.#writeNode('Unknown')
       for (const pod of kubelets.on(this)) pod.markNotReady()
     }, SILENT_MS)
@@ -190,12 +203,13 @@ export class Machine {
 
   #writeNode(status: 'True' | 'False' | 'Unknown'): void {
     if (this.#world.deleted.has(this.name)) return
-    const [{ store, registry }, { name, facts }] = [this.#world, this]
+    const [{ store, registry, story, faults }, { name, facts }] = [this.#world, this]
     const zone = this.zone !== undefined && { [ZONE]: String(this.zone) }
     const role = this.isControl ? CONTROL : { pool: this.pool }
     const nodeTaints = this.joining?.taint ? [{ key: this.joining.taint, effect: 'NoSchedule' }] : []
     const machine = { ...facts, nodeLabels: { ...role, ...zone }, nodeTaints }
-    const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: this.rootDiskGiB, pods: 110, devices: {} }
+    const devices = story.gpus ? { 'nvidia.com/gpu': faults.hits(this, 'no gpu') ? 0 : story.gpus } : {}
+    const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: this.rootDiskGiB, pods: 110, devices }
     const report = {
       ...kubelet,
       nodeName: name,

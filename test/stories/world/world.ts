@@ -24,8 +24,10 @@ const OPERATOR_MS = 2_000
 export class World {
   readonly store = new Store(1)
   readonly registry = new Registry(this.store)
-  readonly api = apiOf(this.registry, () =>
-    [...this.apps.values()].some((app) => app.given.isWebhook && app.ready === 0),
+  readonly api = apiOf(
+    this.registry,
+    () => [...this.apps.values()].some((app) => app.given.isWebhook && app.ready === 0),
+    (node) => new Date(Date.now() + Math.round((this.machine(node).renewedAt - seconds()) * 1000)),
   )
   readonly machines = new Map<string, Machine>()
   readonly deleted = new Map<string, Machine>()
