@@ -65,12 +65,13 @@ it('the README has no output that no test compares', () => {
 })
 
 async function drain(user: Newcomer): Promise<void> {
-  const [command = '', ...others] = commandsOf('Drain a node')
+  const [command = '', uncordon = '', ...others] = commandsOf('Drain a node')
   expect(others).toEqual([])
 
   expectShown(await type(user, `${command} --yes`), 'Drain a node')
   expect(await sizesInService(user)).toHaveLength(1)
-  await user.api.ok('PATCH', '/api/v1/nodes/w-1', { spec: { unschedulable: null } })
+  await type(user, uncordon)
+  expect(await sizesInService(user)).toHaveLength(2)
 }
 
 /** The demo has more nodes, and a shared server. Each run has its own duration. */

@@ -5,11 +5,14 @@ import { showChanges } from '../../core/change/view.ts'
 import { byName, compareNames } from '../../core/cluster/order.ts'
 import { sayFinding } from '../../core/findings/finding.ts'
 import { avoidedAmong } from '../../core/marks/avoid.ts'
+import { beforeOf } from '../../core/marks/before-drain.ts'
 import { whyMarked } from '../../core/marks/marked-nodes.ts'
 import type { StateNow } from '../../core/model/applications.ts'
 import { drainMarkOf } from '../../core/model/drain-mark.ts'
 import type { LastStop } from '../../core/model/last-stop.ts'
 import { isOutOfDate, nameOf } from '../../core/model/member.ts'
+import type { NodeRecord } from '../../core/model/node.ts'
+import { isMove } from '../../core/model/node-drain.ts'
 import type { ClusterState } from '../../core/model/record.ts'
 import { poolScope } from '../../core/pools/pool-scope.ts'
 import { waysOnOf } from '../../core/remedies/again.ts'
@@ -83,7 +86,18 @@ export const readStatus = defineStep<'readStatus'>(
 
     // Without machines, noderoll can say nothing about pools, or about the nodes that another job has left.
     const { account: _, scope: __, openChanges: ___, remedies: ____, ...ofNodes } = status
-    const drains = { last: lastDrain, otherError: beside.lastError }
+    const isDrained = (node: NodeRecord): boolean => {
+      const before = beforeOf(node)
+      return before
+        ? !before.isMove
+        : lastDrain !== null && !isMove(lastDrain) && lastDrain.cordoned.names.includes(node.name)
+    }
+    const awaiting = facts.nodes.filter((node) => node.unschedulable && isDrained(node)).map(({ name }) => name)
+    const drains = {
+      last: lastDrain,
+      otherError: beside.lastError,
+      awaitingUncordon: bounded(awaiting.sort(compareNames)),
+    }
     return { ...ofNodes, drains, pools: [], marked: [], failed: [], nextPage: null }
   },
 )

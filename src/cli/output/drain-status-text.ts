@@ -1,9 +1,11 @@
 import { styleText } from 'node:util'
 import type { ClusterStatus } from '../../api/activities.ts'
-import type { Reader } from '../../core/findings/reader.ts'
+import { type Reader, sayCommand } from '../../core/findings/reader.ts'
 import { sayMoment } from '../../core/model/hold.ts'
+import { isMove } from '../../core/model/node-drain.ts'
 import { withoutKind } from '../../core/model/workload-state.ts'
 import { drainVerdictLines, sayDrained, sayEmptied, waysAfterDrain } from '../../core/remedies/of-drain.ts'
+import { uncordoning } from '../../core/remedies/of-uncordon.ts'
 import { type Stop, stopOf } from '../../core/remedies/stop.ts'
 import { inDrainOptions } from '../../core/text/drain-options.ts'
 import { sayNames } from '../../core/text/lists.ts'
@@ -15,7 +17,7 @@ import { stopScreen } from './stop-text.ts'
 /** The status of a cluster without a spec. It knows the last drain and the lock, but no machine. */
 export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Reader, verbose = false): string {
   const { cluster, holder, holderState, interruption, lastStop, lastError, drains, problems } = status
-  const { last: drain = null, otherError = null } = drains ?? {}
+  const { last: drain = null, otherError = null, awaitingUncordon: awaiting = [] } = drains ?? {}
   const others = [
     otherError !== null && styleText('yellow', `Another job has stopped: ${otherError}. Its spec shows more`),
     ...problems.map((problem) => styleText('red', `problem: ${problem}`)),
@@ -34,8 +36,10 @@ export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Read
   const down = status.applications?.down ?? []
   const touched = [...(drain?.moved ?? []), ...(drain?.waiting ?? [])]
   const unmoved = drain && touched.length === drain.movedWorkloads ? down.filter((id) => !touched.includes(id)) : []
+  const isOver = !lastError && drain && !isMove(drain) && !drain.nodes.names.some((name) => awaiting.includes(name))
   const last =
     drain &&
+    !isOver &&
     holder === null &&
     (lastError
       ? [`${inDrainOptions(lastError)}. Emptied: ${sayEmptied(drain)}`]
@@ -50,7 +54,14 @@ export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Read
       ),
     ],
     last ? [`At the end of the last drain: ${last[0]}`, ...last.slice(1)] : [],
-    [!drain?.areProtected && sayProtected(status), ...others],
+    [
+      holder === null &&
+        awaiting.length > 0 &&
+        `To check the drained nodes, and use them again, run: ${sayCommand(uncordoning(awaiting).command)}`,
+      (isOver || !drain?.areProtected) &&
+        sayProtected({ ...status, protectedNodes: status.protectedNodes?.filter((name) => !awaiting.includes(name)) }),
+      ...others,
+    ],
   ).join('\n')
 }
 

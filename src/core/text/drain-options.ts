@@ -29,7 +29,7 @@ const OPTIONS: Readonly<Record<string, string>> = {
 const FIELD =
   /(?<![\w./"-])((?:drain|drainNodes|workloads|kubernetes|verify)(?:\.[a-zA-Z]+)+|acceptDataLoss(?:\.[a-zA-Z]+)?)(?![\w/-])(: [a-z]+\b)?/g
 const OF_SPEC =
-  /^(drain\.(skip|startFirst|unreachableWait|order|doNotDisrupt|onBlocked|volumes)|workloads\.(skip|moveBack|maxUnavailable)|verify\.(mayLose|testPod)|kubernetes\.endpoints)/
+  /^(drain\.(skip|startFirst|unreachableWait|order|doNotDisrupt|onBlocked|volumes)|workloads\.(skip|moveBack|maxUnavailable)|verify\.(mayLose|testPod|startupTaints)|kubernetes\.endpoints)/
 
 /** For the command `noderoll drain`: names the option of each field, or says that it needs a spec. */
 export function inDrainOptions(text: string): string {

@@ -74,7 +74,7 @@ it.each<[string, Case, RegExp, Case]>([
   [
     'cordoned new nodes',
     { nodes: withNew({ isCordoned: true }) },
-    /^refusal newNodeCordoned: .*kubectl uncordon x y$/,
+    /^refusal newNodeCordoned: .*noderoll uncordon x y/,
     { nodes: { ...nodes, a: inPool('old', { isCordoned: true }) } },
   ],
   [

@@ -17,7 +17,7 @@ import { fewestAvailable, place } from '../../support/rollout/placed-pods.ts'
 const CLAIM = '/api/v1/namespaces/default/persistentvolumeclaims/db'
 
 describeRollout('noderoll drain in an empty folder', {}, (bed) => {
-  it('empties managed nodes without an outage, and leaves only a cordon that kubectl can take back', async () => {
+  it('empties managed nodes without an outage, and kubectl can take its cordon back', async () => {
     await startTwoPools(bed, { 'eks.amazonaws.com/nodegroup': 'main', 'karpenter.sh/nodepool': 'main' })
     await place(bed, 'single', { on: ['w-1'], startMs: 500 })
     await place(bed, 'web', { on: ['w-1', 'w-2'], startMs: 0 })
@@ -28,10 +28,11 @@ describeRollout('noderoll drain in an empty folder', {}, (bed) => {
 
     expect([code, await cordonedNodes(bed), fewest()], text).toEqual([0, ['w-1', 'w-2'], 1])
     expect([...(await nodesOf(bed, 'single')), ...(await nodesOf(bed, 'web'))].join()).toMatch(/^(w-[34],?){3}$/)
-    expect(text).toContain('kubectl uncordon w-1 w-2')
+    expect(text).toContain('noderoll uncordon w-1 w-2')
     expect((await readdir(shell.commands.folder)).filter((name) => !name.startsWith('.'))).toEqual([])
     expect([await bed.leaseHolder(), bed.acts()]).toEqual([null, []])
     for (const node of ['w-1', 'w-2']) await patchNode(bed, node, { spec: { unschedulable: null } })
+    expect((await shell.run('release')).code).toBe(0)
     await expectAsFound(bed, before)
   })
 

@@ -9,7 +9,7 @@ import type { AuditRecord } from '../../support/kubernetes/audit.ts'
 import { deleteRecords } from '../../support/kubernetes/clean.ts'
 import { kubeconfigText } from '../../support/kubernetes/kubeconfig.ts'
 import { networkVolume } from '../../support/operators/operator.ts'
-import { eventsOn } from '../../support/rollout/batch-nodes.ts'
+import { cordon, eventsOn } from '../../support/rollout/batch-nodes.ts'
 import { addBudget, runWorkload } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { AT_ONCE, cordonedNodes, drainShell, nodesOf, startTwoPools } from '../../support/rollout/drain-shell.ts'
@@ -68,7 +68,7 @@ describeRollout('the account of deploy/drain.yaml', {}, (bed) => {
     const account = await shell.run(`drain w-2 --as ${ACCOUNT} ${AT_ONCE}`)
 
     expect([nobody.code, check.code, account.code, await cordonedNodes(bed)], account.text).toEqual([3, 3, 0, ['w-2']])
-    expect(account.text).toMatch(/kubectl (?=.*--as system:serviceaccount).*uncordon/)
+    expect(account.text).toMatch(/noderoll uncordon w-2 .*--as system:serviceaccount/)
   })
 
   it('moves a pool to an all-clear, uses each of its rights, and is denied nothing', async () => {
@@ -138,6 +138,41 @@ describeRollout('the account of deploy/drain.yaml', {}, (bed) => {
     expect(stderr).toMatch(/deploy\/records\.yaml.*--records-namespace/)
     expect(stderr).toContain('deploy/drain.yaml')
     expect(await bed.kube.audit.writes(start, ACCOUNT)).toEqual([])
+  })
+
+  it('names the role of each right that an uncordon lacks, and is enough for it with test-pod.yaml', async () => {
+    await bed.startCluster({ workers: 2 })
+    await runWorkload(bed.kube.api, 'DaemonSet', 'agent', { on: {}, replicas: 2 })
+    await cordon(bed, 'w-1')
+    const shell = await logIn()
+    await kubectl('-n', 'kube-node-lease', 'delete', 'rolebinding/noderoll-drain-node-leases')
+    await untilItMay('no', '-n', 'kube-node-lease', 'get', 'leases')
+    const uncordon = () => shell.run('uncordon w-1 --reboot-wait 0')
+
+    const withoutLeases = await uncordon()
+    await kubectl('apply', '-f', 'drain.yaml')
+    await untilItMay('yes', '-n', 'kube-node-lease', 'get', 'leases')
+    const withoutPod = await uncordon()
+
+    expect([withoutLeases.code, withoutPod.code, await cordonedNodes(bed)]).toEqual([3, 3, ['w-1']])
+    expect(withoutLeases.text).toMatch(
+      /lacks: get leases\S* in kube-node-lease\. Grant the role in deploy\/drain\.yaml $/,
+    )
+    expect(withoutPod.text).toMatch(
+      /deploy\/test-pod\.yaml.* Or go without .*noderoll uncordon w-1 .*--may-lose test-pod\/start/,
+    )
+
+    await kubectl('apply', '-f', 'test-pod.yaml')
+    onTestFinished(
+      async () => void (await kubectl('-n', 'noderoll-test', 'delete', 'rolebinding', 'noderoll-test-pod')),
+    )
+    await untilItMay('yes', '-n', 'noderoll-test', 'create', 'pods')
+    const start = await bed.kube.audit.mark()
+    const { code, text } = await uncordon()
+
+    expect([code, await cordonedNodes(bed)], text).toEqual([0, []])
+    expect(text).toContain('could not compare')
+    expect((await requestsSince(start)).filter((one) => one.code === 403)).toEqual([])
   })
 
   it('needs nothing in kube-system with --records-namespace', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { progressQuery } from '../../../src/api/messages.ts'
 import { type DrainRequest, NoderollClient } from '../../../src/client/index.ts'
-import { expectAsFound, found } from '../../support/rollout/batch-nodes.ts'
+import { cordon, expectAsFound, found } from '../../support/rollout/batch-nodes.ts'
 import { addStuckBudget, evictions } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { allowDrain, cordonedNodes, drainSpec, nodesOf, startTwoPools } from '../../support/rollout/drain-shell.ts'
@@ -88,6 +88,27 @@ describeRollout('a drain on a shared worker, with the roles of the chart', { jud
 
     expect(progress).toMatch(/"w-1".*"drain/s)
     expect(await workflow('result')).toMatch(/"outcome":\s*"cancelled"/)
+    await expectAsFound(bed, before)
+  })
+
+  it("Temporal's CLI queries and cancels an uncordon, and runs another to its end", async () => {
+    await bed.startCluster({ workers: 2 })
+    await allowTestPod(bed)
+    await bed.startWorker()
+    const [before, { type, save }] = [await found(bed), await stockShell(bed)]
+    await cordon(bed, 'w-1')
+    await save({ ...drainSpec(bed, { names: ['w-1'] }), verify: { settle: 0 } })
+    const workflow = (words: string) => type(`temporal workflow ${words} --workflow-id uncordon`)
+    const input = `--type uncordonNodes --task-queue ${bed.taskQueue} --input "$(cat rollout.json)"`
+
+    await workflow(`start ${input}`)
+    const isWaiting = async () => /a reboot may still begin/.test(await workflow('query --name progress'))
+    await waitUntil(isWaiting, { for: 'the reason of the wait', everyMs: 1_000 })
+    await workflow('signal --name cancel')
+
+    expect(await workflow('result').catch(String)).toMatch(/FAILED[\s\S]*was cancelled/)
+    expect(await cordonedNodes(bed)).toEqual(['w-1'])
+    expect(await workflow(`execute ${input} --input '{"rebootWait": 0}'`)).toMatch(/"isDone":\s*true/)
     await expectAsFound(bed, before)
   })
 

@@ -51,7 +51,7 @@ describeRollout('a pod that only its own node can run', { proxy: true }, (bed) =
 
     expect(skipped).toMatchObject([{ name: 'w-1', why: expect.stringContaining('default/db-0') }])
     expect([outcomeOf(end), stopped(bed), fewest()], sayEnd(end)).toEqual(['Incomplete', ['w-2', 'w-3'], 1])
-    expect(JSON.stringify(end)).toContain('kubectl uncordon w-1')
+    expect(JSON.stringify(end)).toContain('noderoll uncordon w-1')
     for (const remedy of findings?.flatMap(({ remedies = [] }) => remedies) ?? []) await follow(bed, remedy, REBOOT)
     expect(outcomeOf(await bed.roll(REBOOT))).toBe('done')
     expect(stopped(bed)).toContain('w-1')

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { drainPermissions, type Permission } from '../../../../src/core/access/permissions.ts'
+import { drainPermissions, type Permission, uncordonPermissions } from '../../../../src/core/access/permissions.ts'
 import { sayFinding } from '../../../../src/core/findings/finding.ts'
 import { drainRightsRefusals } from '../../../../src/ports/drain-rights.ts'
 import { deadline } from '../../../support/deadline.ts'
@@ -23,6 +23,13 @@ const NEEDED = [...drainPermissions('ops').map(say), 'create coordination.k8s.io
 
 it('the first two roles of deploy/drain.yaml have exactly the rights that a drain demands', () => {
   expect(rightsIn('drain.yaml', 'noderoll-drain', 'noderoll-drain-records').sort()).toEqual([...NEEDED].sort())
+})
+
+it.each([
+  ['drain.yaml', 'noderoll-drain', 'noderoll-drain-records', 'noderoll-drain-node-leases'],
+  ['rbac.yaml', 'noderoll', 'noderoll-records', 'noderoll-node-leases'],
+])('deploy/%s has the rights that an uncordon demands', (file, ...roles) => {
+  expect(rightsIn(file, ...roles)).toEqual(expect.arrayContaining(uncordonPermissions('ops').map(say)))
 })
 
 it('a worker with start-first.yaml has these rights, and those of the checks', () => {
