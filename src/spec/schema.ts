@@ -144,7 +144,7 @@ export const rolloutSchema = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "true: change single nodes until a changed one has run pods, then double the nodes at a time, up to the pool's limit",
+      "true: change single nodes until a changed one has run pods, then add three nodes at a time for each finished one, up to the pool's limit",
     ),
   zones: z
     .enum(['oneAtATime', 'together'])

@@ -25,6 +25,7 @@ export function budgetCheck(
   step: Step,
   running: readonly RunningNode[],
   reader: WorkloadReader,
+  isPaced: (budget: BudgetRecord) => boolean = () => false,
 ): (batch: Batch, mayWait: boolean) => Promise<{ readonly batch: Batch; readonly notes: readonly Finding[] }> {
   const draining = running.flatMap(({ node, isDraining }) => (isDraining && node !== null ? [node] : []))
   const pods = new Map<string, NodePods>()
@@ -32,7 +33,7 @@ export function budgetCheck(
     const drained = batch.nodes.filter(isDrained).map(batchNodeName)
     // All nodes of a maintenance are cordoned already, so a wait for a budget costs nothing.
     const mayBlock = !isMaintenance(step.spec?.job?.drain) && drained.length > 0 && drained.length + running.length > 1
-    const budgets = mayBlock ? await budgetsOn(step, reader, drained) : []
+    const budgets = mayBlock ? (await budgetsOn(step, reader, drained)).filter((one) => !isPaced(one)) : []
     if (budgets.length === 0) return { batch, notes: [] }
     const unread = [...draining, ...drained].filter((node) => !pods.has(node))
     for (const found of await podsOf(step, unread)) pods.set(found.node, found)

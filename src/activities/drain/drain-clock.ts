@@ -1,5 +1,5 @@
 import type { Pace } from '../../core/drain/pace.ts'
-import { type Figures, newRecords, standInsFor } from '../../core/drain/progress.ts'
+import { awaitsMachine, type Figures, newRecords, siblingsOf, standInsFor } from '../../core/drain/progress.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import { timingOf } from '../../core/workloads/pod-health.ts'
 import type { Step } from '../run/define-step.ts'
@@ -20,6 +20,8 @@ export class DrainClock {
   readonly #input: TimedDrain
   readonly #isFinal: boolean
   #records: Figures | undefined
+  /** The UIDs of the siblings that other drains must move. */
+  #queued: readonly string[] = []
   #advancedAtMs: number
   #countedAtMs = Number.NEGATIVE_INFINITY
 
@@ -47,16 +49,22 @@ export class DrainClock {
     if (this.#isFinal || (nowMs - this.#countedAtMs < COUNT_AGAIN_MS && nowMs < this.endSeconds * 1000)) return
     this.#countedAtMs = nowMs
     let figures: Figures = new Map(Object.entries({ gone: own.gone.length, ofOthers }))
+    let awaitsOthers = false
     if (pace !== undefined) {
       const nodes = await connections.cluster.recentNodes(attempt.signal)
       const cordoned = new Set(nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
       const pods = await connections.cluster.allPods('recent', attempt.signal)
       figures = new Map([...figures, ...standInsFor(own.remaining, pods, cordoned, timingOf(pace.policy))])
+      const siblings = siblingsOf(own.remaining, pods)
+      const queued = siblings.flatMap(({ uid, nodeName }) => (cordoned.has(nodeName ?? '') ? uid : []))
+      const hasMoved = this.#queued.some((uid) => !siblings.some((pod) => pod.uid === uid))
+      awaitsOthers = hasMoved || awaitsMachine(own.remaining[0]?.nodeName ?? '', siblings, nodes)
+      this.#queued = queued
     }
     this.#records ??= figures
     const records = newRecords(this.#records, figures)
-    if (records === null) return
-    this.#records = records
+    if (records === null && !awaitsOthers) return
+    this.#records = records ?? this.#records
     this.#advancedAtMs = nowMs
     attempt.note({ advancedAtMs: nowMs })
   }

@@ -13,6 +13,9 @@ export interface SlowStart {
 
 export const ONE_SLOT: SlowStart = { slots: 1, hasRunPods: false, withoutRoom: [] }
 
+/** What each good node adds. So four nodes follow the first two, and then 16. */
+const SLOTS_PER_NODE = 3
+
 /** What the drain of one node has shown. */
 export type Trial = Omit<SlowStart, 'slots'>
 
@@ -21,17 +24,17 @@ export function afterDrain(before: SlowStart, { hasRunPods, withoutRoom }: Trial
   return { slots, hasRunPods: before.hasRunPods || hasRunPods, withoutRoom }
 }
 
-/** One more slot for each good node doubles the slots in each round. `trial` is that of this node. */
+/** `trial` is that of this node. */
 export function afterNode(before: SlowStart, trial: Trial): SlowStart {
   const hadRoom = trial.withoutRoom.length + before.withoutRoom.length === 0
-  return before.hasRunPods && hadRoom ? { ...before, slots: before.slots + 1 } : before
+  return before.hasRunPods && hadRoom ? { ...before, slots: before.slots + SLOTS_PER_NODE } : before
 }
 
 export function saySlowStart({ slots, hasRunPods, withoutRoom }: SlowStart, job?: Job): string {
   const pace = `slow start: ${counted(slots, 'node')} at a time`
   if (withoutRoom.length > 0) return `${pace}, because evicted pods found no room: ${sayNames(withoutRoom, 2)}`
   return hasRunPods
-    ? `${pace}, and one more for each finished node`
+    ? `${pace}, and ${SLOTS_PER_NODE} more for each finished node`
     : `${pace}, until a ${wordsFor(job).changed} node has run pods`
 }
 
@@ -40,7 +43,7 @@ export function saySlowStart({ slots, hasRunPods, withoutRoom }: SlowStart, job?
  * of the pool that go before them. Two single nodes come first, because only the second drain gives the first one pods.
  */
 export function roundsOf(nodes: number, atOnce: number, slowAfter: number | undefined): number {
-  const slots = Math.max(1, Math.min(atOnce, slowAfter ?? atOnce))
+  const slots = Math.max(1, Math.min(atOnce, 1 + SLOTS_PER_NODE * ((slowAfter ?? atOnce) - 1)))
   if (nodes <= slots) return Math.sign(nodes)
   if (slowAfter === undefined || slots >= atOnce) return nodes / slots
   return 1 + roundsOf(nodes - slots, atOnce, slowAfter + slots)

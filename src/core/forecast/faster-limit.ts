@@ -44,7 +44,7 @@ export interface FasterLimit {
 
 export function fasterNote({ limit, seconds, hasSeveralPools }: FasterLimit): Finding {
   const gain = `--max-unavailable ${sayLimit(limit)}${hasSeveralPools ? ' (for each pool)' : ''} takes about ${roughly(seconds)}`
-  const price = 'more pods move at once, and a bad change can reach more nodes'
+  const price = 'more pods move at once, and a fault that shows late reaches more machines'
   return note('fasterLimit', 'overrideMaxUnavailable', `${gain}, and the pods fit. But ${price}`)
 }
 

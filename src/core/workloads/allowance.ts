@@ -24,7 +24,7 @@ export interface Demand {
   readonly hasWaited: boolean
   /** True if a proven change has a free slot beside nodes in progress. */
   readonly fillsSlot: boolean
-  /** True if all nodes are cordoned already, and only the pace guards each eviction. */
+  /** True if the drains may wait for each other, so that only the pace guards each eviction. */
   readonly goesTogether?: boolean
 }
 

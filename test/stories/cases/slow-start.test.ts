@@ -13,7 +13,7 @@ it('CKS-32 begins with two single nodes, and then speeds up to the limit of this
   const [end] = await play(slowStartOf(9, { overrideMaxUnavailable: 3 }))
 
   const counts = end?.cordonedAtStops ?? []
-  expect([end?.type, counts.slice(0, 3), Math.max(...counts)]).toEqual(['done', [1, 1, 2], 3])
+  expect([end?.type, counts.slice(0, 3), Math.max(...counts)]).toEqual(['done', [1, 1, 3], 3])
 })
 
 it('CKS-32 lets a change that breaks one of the applications reach one machine, also in a retry', async () => {

@@ -10,11 +10,11 @@ const FULL = { hasRunPods: true, withoutRoom: ['shop/web-1'] }
 
 describe('slow start', () => {
   it.each([
-    ['doubles once a changed node has run pods', [EMPTY, GOOD, GOOD, GOOD], [1, 2, 4, 8]],
-    ['does not jump after many empty nodes', [EMPTY, EMPTY, EMPTY, GOOD], [1, 1, 1, 2]],
-    ['needs the pods only once', [GOOD, EMPTY], [2, 4]],
+    ['adds three slots for each node once a changed node has run pods', [EMPTY, GOOD, GOOD, GOOD], [1, 4, 16, 64]],
+    ['does not jump after many empty nodes', [EMPTY, EMPTY, EMPTY, GOOD], [1, 1, 1, 4]],
+    ['needs the pods only once', [GOOD, EMPTY], [4, 16]],
     ['stays at one node in a full pool', [FULL, FULL], [1, 1]],
-    ['halves without room, and grows with it', [GOOD, GOOD, GOOD, FULL, GOOD], [2, 4, 8, 4, 8]],
+    ['halves without room, and grows with it', [GOOD, FULL, GOOD], [4, 2, 8]],
   ])('CKS-32 %s', (_name, rounds, expected) => {
     let pace = ONE_SLOT
     const slots = rounds.map((trial) => {
@@ -28,9 +28,9 @@ describe('slow start', () => {
 
   it.each([
     [100, 10, undefined, 10],
-    [96, 10, 0, 13],
+    [96, 10, 0, 12],
     [3, 10, 0, 3],
-    [12, 10, 4, 2],
+    [12, 10, 3, 2],
     [5_000, 1, 0, 5_000],
     [0, 10, 0, 0],
   ])('estimates %i nodes with the limit %i, after %s others, as %i rounds', (nodes, limit, after, rounds) => {
