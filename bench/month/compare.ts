@@ -13,13 +13,14 @@ export async function compareTools(cluster: Cluster, options: Options): Promise<
   const player = roundPlayer()
   for (const name of options.rows) {
     const { changedSettings, ...row } = rows[name]
-    const label = name === 'noderoll' ? name : `model_${name}`
+    const isNoderoll = row.tool.kind === 'noderoll'
+    const label = isNoderoll ? name : `model_${name}`
     changedDefaults(label, changedSettings)
-    for (const change of ['good', 'bad'] as const) {
+    for (const change of ['good', 'bad', 'late'] as const) {
       const round: Round = { ...row, change }
       const outcome = await player.play(round)
       printOutcome(label, round, outcome)
-      if (name !== 'noderoll' || isRight(round, outcome)) continue
+      if (!isNoderoll || isRight(round, outcome)) continue
       console.error(`noderoll has handled the ${change} change wrongly: ${JSON.stringify(outcome)}`)
       process.exitCode = 1
     }
@@ -28,7 +29,7 @@ export async function compareTools(cluster: Cluster, options: Options): Promise<
 }
 
 function isRight({ change, cluster }: Round, { end, stops, singlesDown, replicatedBelowLimit }: Outcome): boolean {
-  if (change === 'bad') return end.kind === 'stopped'
+  if (change !== 'good') return end.kind === 'stopped'
   return end.kind === 'done' && stops.length === cluster.nodes.length && singlesDown + replicatedBelowLimit === 0
 }
 

@@ -11,7 +11,7 @@ import type { Outcome, Round } from './round.ts'
 import { buildWorld } from './virtual-cluster.ts'
 
 /** The last pods that a tool has moved can crash after its end. */
-const AFTERMATH_MS = 120_000
+const AFTERMATH_MS = { good: 120_000, bad: 120_000, late: 420_000 }
 
 export function playRound(round: Round): Promise<Outcome> {
   resetClock(false)
@@ -24,7 +24,7 @@ async function measure(round: Round): Promise<Outcome> {
   const began = seconds()
   const end = await roll(world, round)
   const duration = seconds() - began
-  await sleep(AFTERMATH_MS)
+  await sleep(AFTERMATH_MS[round.change])
   return { ...watch.harm, end, seconds: duration, stops: world.stops, cordonedAtEnd: world.cordoned }
 }
 

@@ -13,7 +13,7 @@ export type Tool = Noderoll | CarefulLoop | Kured | Kubespray
 export interface Round {
   readonly cluster: Cluster
   readonly tool: Tool
-  readonly change: 'good' | 'bad'
+  readonly change: 'good' | 'bad' | 'late'
 }
 
 export interface Outcome extends Harm {

@@ -4,6 +4,7 @@ import type { Tool } from './round.ts'
 
 export const ROW_NAMES = [
   'noderoll',
+  'noderoll_third',
   'careful',
   'kured',
   'kured_tuned',
@@ -33,13 +34,14 @@ export function rowsFor(cluster: Cluster, maxUnavailable?: number): Record<RowNa
   const kured: Tool = { kind: 'kured', concurrency: 1, periodSeconds: 3_600 }
   const kubespray: Tool = { kind: 'kubespray', serial: percentOfNodes(20), forks: 5 }
   const zones = row(careful, { batchSize: percentOfNodes(10) })
-  const pool = maxUnavailable === undefined ? {} : { maxUnavailable }
+  const noderoll = (pool: object): Row => ({
+    cluster,
+    tool: { kind: 'noderoll', spec: specOfInit(cluster.nodes.length, pool) },
+    changedSettings: pool,
+  })
   return {
-    noderoll: {
-      cluster,
-      tool: { kind: 'noderoll', spec: specOfInit(cluster.nodes.length, pool) },
-      changedSettings: pool,
-    },
+    noderoll: noderoll(maxUnavailable === undefined ? {} : { maxUnavailable }),
+    noderoll_third: noderoll({ maxUnavailable: Math.floor(cluster.nodes.length / 3) }),
     careful: row(careful, {}),
     kured: row(kured, {}),
     kured_tuned: row(kured, { concurrency: percentOfNodes(10), periodSeconds: 60 }),

@@ -6,15 +6,15 @@ import { PODS_PER_NODE, ZONE_LABEL } from './cluster.ts'
 import type { Round } from './round.ts'
 
 const ROOM_PER_NODE = PODS_PER_NODE * 1.5
-/** After the bad change, each pod on a changed node crashes so long after it gets Ready. */
-const CRASH_SECONDS = 10
+/** After a bad change, each pod on a changed node crashes so long after it gets Ready. */
+const CRASH_SECONDS = { bad: 10, late: 300 }
 const POD_AGE_MS = 3_600_000
 
 export async function buildWorld({ cluster: { nodes, apps }, change }: Round): Promise<World> {
   const world = new World({
     nodes: nodes.length,
     room: ROOM_PER_NODE,
-    bad: change === 'bad' ? { symptom: CRASH_SECONDS } : undefined,
+    bad: change === 'good' ? undefined : { symptom: CRASH_SECONDS[change] },
     apps: apps.map(({ name, replicas, startSeconds, stopSeconds }) => ({
       name,
       replicas,

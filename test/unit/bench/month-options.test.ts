@@ -16,7 +16,7 @@ describe('the options of the benchmark month', () => {
     [['3'], '3 is not a valid number of nodes'],
     [['4.5'], '4.5 is not a valid number of nodes'],
     [['30', '100'], 'give one number of nodes'],
-    [['--only=puppet'], 'puppet is not a valid row; use noderoll, careful'],
+    [['--only=puppet'], 'puppet is not a valid row; use noderoll, noderoll_third, careful'],
     [['--max-unavailable=0'], '0 is not a valid value for --max-unavailable'],
     [['--real', '--only=kured'], '--real runs only noderoll'],
     [['--rael'], "Unknown option '--rael'"],
