@@ -47,7 +47,8 @@ export const tryNode = defineStep<'tryNode'>({ does: 'uncordon', refusedAs: 'Ver
       const [node, pods] = await Promise.all([cluster.node(name, signal), cluster.podsOn(name, signal)])
       if (node === null || !isVerified(node)) return { done: null }
       if (opened && node.unschedulable) throw failure('NodeChanged', 'another client has cordoned it meanwhile')
-      if (!node.unschedulable) opened ??= { atMs: attempt.sinceScheduledMs(), uids: pods.map(({ uid }) => uid) }
+      const opening = { atMs: attempt.sinceScheduledMs(), uids: pods.map(({ uid }) => uid) }
+      if (!node.unschedulable) opened ??= opening
 
       const openSeconds = opened ? (attempt.sinceScheduledMs() - opened.atMs) / 1000 : 0
       const otherNodes =
@@ -61,8 +62,7 @@ export const tryNode = defineStep<'tryNode'>({ does: 'uncordon', refusedAs: 'Ver
       // The pods on the node may need one that waits for it.
       if (!opened && (why.length === 0 || expected.length > 0)) {
         const now = await changeFreeNode(step, name, (one) => (isVerified(one) ? withCordon(before, false) : null))
-        if (now?.unschedulable === false)
-          opened = { atMs: attempt.sinceScheduledMs(), uids: pods.map(({ uid }) => uid) }
+        if (now?.unschedulable === false) opened = { ...opening, atMs: attempt.sinceScheduledMs() }
         return { why, atOnce: true }
       }
       if (why.length === 0) {

@@ -51,9 +51,8 @@ export function unprovenPods(trial: Trial): PodRecord[] {
     if (id === null || !counts(pod, trial)) return false
     if (isDaemonSet(id)) return daemonSets.includes(withoutKind(id)) && !hasSurvivedStart(pod, timing)
     // In a busy cluster, pods never stop arriving. A late one counts only as the first of a workload that must return.
-    const isEarly = (pod.ageSeconds ?? 0) >= openSeconds - SCHEDULER_SECONDS
     const isOwed = before.served?.includes(id) && !pods.some((one) => workloadOf(one) === id && isProven(one))
-    return (isEarly || isOwed) && !isProven(pod)
+    return (isEarly(pod, openSeconds) || isOwed) && !isProven(pod)
   })
 }
 
@@ -81,7 +80,7 @@ export function outlookOf(
   earlier: readonly string[],
 ): 'fails' | 'recovers' | 'open' {
   const timing = timingOf(policy)
-  const steady = pods.filter((pod) => isAtLeast('steady', pod, timing))
+  const steady = pods.filter((pod) => isEarly(pod, openSeconds) && isAtLeast('steady', pod, timing))
   const calmSeconds = Math.min(openSeconds, ...steady.map(({ readySeconds }) => readySeconds ?? Infinity))
   const awaitsRestart = ({ crash }: PodRecord): boolean => (crash?.beganSeconds ?? 0) > calmSeconds
   const fails = (pod: PodRecord): boolean =>
@@ -98,6 +97,10 @@ function counts(pod: PodRecord, { before, policy, drain }: Trial): boolean {
   return (
     id !== null && !pod.terminating && isWatched(pod, policy) && !before.broken?.includes(id) && !isIgnored(id, drain)
   )
+}
+
+function isEarly({ ageSeconds }: PodRecord, openSeconds: number): boolean {
+  return (ageSeconds ?? 0) >= openSeconds - SCHEDULER_SECONDS
 }
 
 function fits(pod: PodRecord, node: NodeRecord): boolean {

@@ -1,3 +1,4 @@
+import { CancellationScope } from '@temporalio/workflow'
 import { failure } from '../../api/failures.ts'
 import { NODE_MONITOR_SECONDS } from '../../api/timing.ts'
 import type { ReturningNode, UncordonActivities, UncordonSpec } from '../../api/uncordon.ts'
@@ -86,7 +87,7 @@ export function endTrial(
   name: string,
   end: Ending['end'],
 ): ReturnType<UncordonActivities['endTrial']> {
-  return step('endTrial', { summary: name }, { ...jobOf(spec, name), end })
+  return CancellationScope.nonCancellable(() => step('endTrial', { summary: name }, { ...jobOf(spec, name), end }))
 }
 
 /** The machine of a drained node is unknown, so its Node stands for it. */

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { playDrains } from '../drain/case.ts'
 import { checkedLoopOver, type DrainEnd, type DrainStep, type DrainStory, MOVE, newPool } from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
+import { upTo } from '../in-threads.ts'
 import type { App, BadChange, LifeEvent, Moment } from '../story.ts'
 import type { Patch } from '../world/maintenance.ts'
 
@@ -346,16 +347,16 @@ describe('the watch of the pods', () => {
     expect(ends).toMatchObject([{ remedies: [{ kind: 'repair' }, { kind: 'relax' }] }, { type: 'done' }])
   })
 
-  it('ends although new pods never stop arriving', async () => {
-    const life = Array.from(
-      { length: 25 },
-      (_, at): LifeEvent => ({ what: 'scale', after: 'w-1 returns', at: 10 * at }),
-    )
+  it('ends in time although new pods never stop arriving', async () => {
+    const life = upTo(20).map((at): LifeEvent => ({ what: 'scale', after: 'w-1 returns', at: 12 * at }))
+    const cluster = { apps: [{ name: 'web', prefers: 'w-1' }, DB], life }
 
-    const [end] = await uncordons({ apps: [{ name: 'web', prefers: 'w-1' }, DB], life }, maintain())
+    const [good] = await uncordons(cluster, maintain())
+    const [bad] = await uncordons({ ...CRASHING_DB, ...cluster }, maintain())
 
-    expect(end?.type).toBe('done')
-    expect(end?.seconds).toBeLessThan(150)
+    expect([good?.type, bad?.type]).toEqual(['done', 'WorkloadsUnhealthy'])
+    expect(good?.seconds).toBeLessThan(150)
+    expect(bad?.seconds).toBeLessThan(300)
   })
 
   it('opens the node for the pod of a webhook, and tests the network afterwards', async () => {
@@ -374,6 +375,14 @@ describe('the watch of the pods', () => {
     ])
 
     expect(ends).toMatchObject([{ type: 'NotAllowed' }, { type: 'done', said: saying('not tested') }])
+  })
+
+  it('does not cordon a node that has been back in service since its last drain', async () => {
+    const life: LifeEvent[] = [{ what: 'change turns bad', after: 'w-1 returns', at: 1_500 }]
+
+    const ends = await uncordons({ ...CRASHING_DB, life }, [...maintain(), { ...uncordon('w-1'), pause: 1_500 }])
+
+    expect(ends).toMatchObject([{ type: 'done' }, { type: 'WorkloadsUnhealthy', wereCordoned: [] }])
   })
 
   it('checks a node in service, and never cordons it', async () => {
@@ -415,6 +424,20 @@ describe('beside other events', () => {
       ])
     },
   )
+
+  it('finishes a node that has passed just before a cancel', async () => {
+    const life: LifeEvent[] = [{ what: 'cancel', after: 'endTrial begins', at: 0.01 }]
+
+    expect(await uncordons({ life }, maintain())).toMatchObject([{ type: 'done' }])
+  })
+
+  it('refuses a node whose resize has failed', async () => {
+    const steps = [{ do: 'resize', spec: { verify: { timeout: '2m' } } }, uncordon('w-1')] as const
+
+    const ends = await playDrains({ apps: [AGENT], bad: { app: 'agent', symptom: 'crash' }, steps })
+
+    expect(ends).toMatchObject([{ type: 'VerifyFailed' }, { type: 'ClusterBusy', cordoned: ['w-1'] }])
+  })
 
   it('frees a drain that holds the lock, and waits for the pod of this node', async () => {
     const second = {
