@@ -7,8 +7,9 @@ import { type ControlPlane, startControlPlane } from '../test/support/kubernetes
 import { waitUntil } from '../test/support/wait.ts'
 import { type Print, printer } from './disruption/requests.ts'
 import { chooseArchive } from './drain/archive.ts'
+import { paddedCluster } from './drain-time/padded-cluster.ts'
 import { type Timed, type Tool, timed } from './drain-time/timed.ts'
-import { LargeCluster } from './large-cluster.ts'
+import { LargeCluster, NODES_PER_STEP } from './large-cluster.ts'
 import { sized } from './size.ts'
 
 // Times `noderoll drain` of the archive beside kubectl, on a real control plane. See bench/README.md.
@@ -17,9 +18,9 @@ const APPS_PER_NAMESPACE = 10
 const PATIENTLY = { timeoutMs: 1_800_000, everyMs: 1_000 }
 const SHORTER = sized({ full: [], tiny: ['--ready-timeout', '1m'] })
 const AS_REAL_KUBELETS = { leaseRenewMs: 10_000 }
-const CASES = { rack, reads, large, move }
+const CASES = { rack, reads, large, huge, move }
 const ALL = sized({
-  full: ['rack=12', 'rack=40', 'reads=50', 'large=500', 'move=50', 'move=200'],
+  full: ['rack=12', 'rack=40', 'reads=50', 'large=500', 'huge=5000', 'move=50', 'move=200'],
   tiny: ['rack=1', 'reads=2'],
 })
 
@@ -35,13 +36,14 @@ for (const asked of positionals.length > 0 ? positionals : ALL) {
   const [name = '', size] = asked.split('=')
   if (!Object.hasOwn(CASES, name) || !(Number(size) > 0))
     throw new Error(`${asked} is no case; write one such as ${ALL.join(', ')}`)
-  for (const tool of TOOLS.filter((one) => one === 'noderoll' || name === 'rack' || name === 'large')) {
+  for (const tool of TOOLS.filter((one) => one === 'noderoll' || ['rack', 'large', 'huge'].includes(name))) {
     const cleanup = new Cleanup()
     try {
+      const hasControllers = name !== 'large' && name !== 'huge'
       const kube = await startControlPlane({
         name: 'lab',
-        controllerManager: name !== 'large',
-        scheduler: name !== 'large',
+        controllerManager: hasControllers,
+        scheduler: hasControllers,
       })
       cleanup.add(() => kube.stop())
       const print = printer('drain-time', `${name}_${size}_${tool}_`)
@@ -86,7 +88,7 @@ async function reads(run: Run): Promise<void> {
 }
 
 /** One node with 30 pods, whose successors are Ready at once. */
-async function large({ kube, tool, size, print, cleanup }: Run): Promise<void> {
+async function large({ kube, tool, size, print, cleanup }: Run, server?: string): Promise<void> {
   const cluster = new LargeCluster('lab', kube)
   await cluster.start()
   cleanup.add(() => cluster.close())
@@ -94,8 +96,20 @@ async function large({ kube, tool, size, print, cleanup }: Run): Promise<void> {
   for (const machine of cluster.machines.slice(10, 11)) await cluster.makeOutOfDate(machine, 'large')
   printRun(
     print,
-    await timed(kube, tool, ['drain', 'w-11', '--ignore-daemonsets', ...(tool === 'noderoll' ? ['--yes'] : [])]),
+    await timed(
+      kube,
+      tool,
+      ['drain', 'w-11', '--ignore-daemonsets', ...(tool === 'noderoll' ? ['--yes'] : [])],
+      server,
+    ),
   )
+}
+
+/** As `large`. An API server needs over 10 GB for 150,000 pods, so it stores only the first nodes with their pods. */
+async function huge(run: Run): Promise<void> {
+  const front = await paddedCluster(run.kube, run.size - NODES_PER_STEP)
+  run.cleanup.add(() => front.stop())
+  await large({ ...run, size: NODES_PER_STEP }, front.url)
 }
 
 /** Each old node has 30 pods. */

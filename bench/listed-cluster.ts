@@ -13,7 +13,7 @@ const DAEMON_SETS = ['network', 'logs', 'metrics']
 const APP_PODS_PER_NODE = 27
 const APPS_PER_NAMESPACE = 20
 
-interface Collection {
+export interface Collection {
   readonly size: number
   at(index: number): object
 }
@@ -27,19 +27,10 @@ export async function listedCluster(
   machines: readonly SimulatedMachine[],
   offering: SimulatedOffering,
 ): Promise<StandIn> {
-  const nodes = machines.map((machine) => stored(realNode(machine, offering)))
-  const apps = (machines.length * APP_PODS_PER_NODE) / REPLICAS
-  const collections: Readonly<Record<string, Collection>> = {
-    '/api/v1/nodes': { size: nodes.length, at: (index) => nodes[index] ?? {} },
-    '/api/v1/pods': await podsOn(kube, machines),
-    '/api/v1/services': { size: apps, at: (app) => ofApp(app, service) },
-    '/apis/apps/v1/deployments': { size: apps, at: (app) => ofApp(app, (name) => readyWorkload('Deployment', name)) },
-    '/apis/policy/v1/poddisruptionbudgets': { size: Math.floor(apps / 2), at: (index) => ofApp(2 * index, budget) },
-  }
+  const collections = await collectionsOf(kube, machines, offering)
   return await standIn(async (path, outgoing, incoming) => {
     const { pathname, searchParams: query } = new URL(path, kube.url)
-    const isWhole = !query.has('fieldSelector') && [null, NO_TEST_PODS].includes(query.get('labelSelector'))
-    const collection = isWhole ? collections[pathname] : undefined
+    const collection = isWholeList(query) ? collections[pathname] : undefined
     if (query.has('watch')) {
       outgoing.flushHeaders()
       setTimeout(() => outgoing.end(), Number(query.get('timeoutSeconds')) * 1000).unref()
@@ -52,6 +43,26 @@ export async function listedCluster(
       outgoing.writeHead(200, { 'content-encoding': 'gzip' }).end(packed)
     } else json(outgoing, pageOf(collection, query))
   })
+}
+
+export async function collectionsOf(
+  kube: ControlPlane,
+  machines: readonly SimulatedMachine[],
+  offering: SimulatedOffering,
+): Promise<Readonly<Record<string, Collection>>> {
+  const nodes = machines.map((machine) => stored(realNode(machine, offering)))
+  const apps = (machines.length * APP_PODS_PER_NODE) / REPLICAS
+  return {
+    '/api/v1/nodes': { size: nodes.length, at: (index) => nodes[index] ?? {} },
+    '/api/v1/pods': await podsOn(kube, machines),
+    '/api/v1/services': { size: apps, at: (app) => ofApp(app, service) },
+    '/apis/apps/v1/deployments': { size: apps, at: (app) => ofApp(app, (name) => readyWorkload('Deployment', name)) },
+    '/apis/policy/v1/poddisruptionbudgets': { size: Math.floor(apps / 2), at: (index) => ofApp(2 * index, budget) },
+  }
+}
+
+export function isWholeList(query: URLSearchParams): boolean {
+  return !query.has('fieldSelector') && [null, NO_TEST_PODS].includes(query.get('labelSelector'))
 }
 
 async function podsOn({ api }: ControlPlane, machines: readonly SimulatedMachine[]): Promise<Collection> {

@@ -30,11 +30,16 @@ export interface Timed {
 }
 
 /** Each run has a new home folder, so noderoll also creates the database of its Temporal. */
-export async function timed(kube: ControlPlane, tool: Tool, args: readonly string[]): Promise<Timed> {
-  const [home, relay] = await Promise.all([mkdtemp(join(tmpdir(), 'noderoll-bench-')), CountingRelay.start(kube.url)])
+export async function timed(
+  kube: ControlPlane,
+  tool: Tool,
+  args: readonly string[],
+  server = kube.url,
+): Promise<Timed> {
+  const [home, relay] = await Promise.all([mkdtemp(join(tmpdir(), 'noderoll-bench-')), CountingRelay.start(server)])
   try {
     const env = { PATH: process.env.PATH, HOME: home, KUBECONFIG: join(home, 'config') }
-    await writeFile(env.KUBECONFIG, kube.kubeconfig('admin', relay.url))
+    await writeFile(env.KUBECONFIG, kube.kubeconfig('admin', relay.url.replace('https:', new URL(server).protocol)))
     const program = tool === 'kubectl' ? kube.kubectl : await installArchive(home)
     const [mark, startMs] = [await kube.audit.mark(), Date.now()]
     const child = spawn(program, args, { cwd: home, env, stdio: ['ignore', 'pipe', 'pipe'] })
