@@ -8,6 +8,7 @@ import { drainMarkOf } from '../../core/model/drain-mark.ts'
 import type { NodeRecord } from '../../core/model/node.ts'
 import { isMaintenance } from '../../core/model/node-drain.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
+import { minorOf } from '../../core/model/version.ts'
 import { limitOf } from '../../core/workloads/limit.ts'
 import { isServing, timingOf } from '../../core/workloads/pod-health.ts'
 import { DEFAULT_POLICY, isFinished } from '../../core/workloads/workload.ts'
@@ -23,6 +24,8 @@ import { deploymentOf, PODS_AT_ONCE, SUCCESSOR_CHECK_MS } from './successors.ts'
 
 /** The drains of a maintenance begin within this time, unless a limit makes them take turns. */
 const ALL_BEGUN_MS = 10_000
+/** In older versions, a pod without a controller can keep its budget from allowing any eviction. */
+const OLDEST_KUBERNETES = 1024
 const WAITS = 'waiting for a successor'
 
 /** Detaches up to `maxSurge` pods of a Deployment, on all nodes together. The pace then decides when they leave. */
@@ -36,6 +39,7 @@ export function surge(
   const [{ cluster }, { signal }] = [step.connections, step.attempt]
   const workloads = input.pace?.policy ?? { ...DEFAULT_POLICY, recovery: 'ignore' }
   const [timing, drain] = [timingOf(workloads), input.pace?.change?.drain]
+  const isOld = (minorOf(node.current.kubeletVersion ?? null) ?? Infinity) < OLDEST_KUBERNETES
   const checks = new Map<string, { readonly atMs: number; readonly why: string | null }>()
   const bounds = new Map<string, number>()
   const placedAtMs = new Map<string, number>()
@@ -91,7 +95,7 @@ export function surge(
     // Each drain sees the same order, so they agree without a lock.
     const ahead = first.length + leaving.filter(({ uid }) => uid < pod.uid).length
     const hasRoom = last.surelyMoves(pod) && !drain?.tied?.includes(id)
-    if (ahead >= surgeOf(pod, facts) || !(hasRoom || needsAllPods(facts))) return null
+    if (ahead >= surgeOf(pod, facts) || !((hasRoom && !isOld) || needsAllPods(facts))) return null
     const key = `${id} ${replicas}`
     if (!bounds.has(key)) {
       const others = needsAllPods(facts) ? [] : nodes.filter(isDrained).flatMap(({ name }) => all.on(name))

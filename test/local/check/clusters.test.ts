@@ -83,6 +83,17 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
     { isBlocked: true },
   ],
   [
+    'a budget that needs all pods, which only a surge can pass',
+    {
+      nodes: THREE,
+      apps: {
+        api: { on: ['a', 'b'], minAvailable: 2, workload: { strategy: { rollingUpdate: { maxSurge: 0 } } } },
+        web: { on: ['a', 'b'], minAvailable: 2 },
+      },
+    },
+    ['budgetNeverAllows api a,b yes/refuses', 'budgetNeverAllows web a,b yes/no'],
+  ],
+  [
     'a single node',
     {
       nodes: { a: { labels: CONTROL.labels } },

@@ -273,7 +273,12 @@ describe('no false all-clear', () => {
       'an installer owns a budget',
       {
         apps: {
-          bad: { ...SPREAD, minAvailable: 2, owner: 'Serving' },
+          bad: {
+            ...SPREAD,
+            minAvailable: 2,
+            owner: 'Serving',
+            workload: { strategy: { rollingUpdate: { maxSurge: 0 } } },
+          },
           search: { ...MEMBERS, minAvailable: 3, owner: 'Search' },
           twin: { ...SPREAD, minAvailable: 1, owner: 'Serving' },
         },

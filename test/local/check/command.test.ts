@@ -5,7 +5,10 @@ import { CommandBed } from '../../support/rollout/command.ts'
 import { type Fixed, fixedCluster } from './fixed-cluster.ts'
 
 const nodes = { a: {}, b: {}, c: {} }
-const BLOCKED = { nodes, apps: { web: { on: ['a', 'b'], minAvailable: 2 } } }
+const BLOCKED = {
+  nodes,
+  apps: { web: { on: ['a', 'b'], minAvailable: 2, workload: { strategy: { rollingUpdate: { maxSurge: 0 } } } } },
+}
 
 let commands: CommandBed
 beforeEach(async () => {
