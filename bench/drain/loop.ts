@@ -1,12 +1,10 @@
 // The loop of docs/recipes/scripts.md: drain a node, patch and reboot it, and uncordon it.
 
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.ts'
 import { EXIT } from '../../src/cli/output/exit-codes.ts'
 import { startWriting } from '../../test/support/cluster/database-client.ts'
-import { PATIENTLY, type RealCluster } from '../../test/support/cluster/real-cluster.ts'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.ts'
 import { underTraffic } from '../../test/support/cluster/traffic.ts'
 import { changedDefaults } from '../changed-defaults.ts'
 import { brokenInstances } from '../databases/deploy.ts'
@@ -20,7 +18,9 @@ import { beginReboot, bootIdOf, furnish, PAIR, SERVICES, untilRebooted } from '.
 /** After a bad patch, the clients go on for this time. The repair follows. */
 const AFTERMATH_SECONDS = sized({ full: 30, tiny: 1 })
 /** A bad node gets a tenth of the default time to recover. */
-const SHORTER = process.argv.includes('--default-limits') ? {} : { verify: { timeout: '90s' } }
+const SHORTER = process.argv.includes('--default-limits') ? [] : ['--timeout', '90s']
+/** After the loop and the repair, the instances of the database have this time to return. */
+const RECOVERY_MS = 60_000
 
 interface LoopTool {
   drain(host: SimulatedHost): Promise<unknown>
@@ -32,6 +32,7 @@ interface Harm {
   readonly patched: readonly SimulatedHost[]
   readonly failedRequests: number
   readonly lostWrites: number
+  readonly broken: readonly string[]
 }
 
 export async function loopWithKubectl(print: Print, cluster: RealCluster, fault?: Fault): Promise<void> {
@@ -52,15 +53,14 @@ export async function loopWithNoderoll(
   noderoll: Noderoll,
   fault?: Fault,
 ): Promise<void> {
-  const spec = join(cluster.hosts.folder, 'limits.json')
-  await writeFile(spec, JSON.stringify(changedDefaults('noderoll uncordon', fault ? SHORTER : {})))
-  const { patched, failedRequests, lostWrites } = await measureLoop(print, cluster, fault, {
+  const limits = changedDefaults('noderoll uncordon', fault ? SHORTER : [])
+  const { patched, failedRequests, lostWrites, broken } = await measureLoop(print, cluster, fault, {
     async drain({ name }) {
       const code = await noderoll(['drain', name, '--yes'])
       if (code !== EXIT.done) throw new Error(`the drain of ${name} has ended with exit code ${code}`)
     },
     async uncordon({ name }) {
-      const code = await noderoll(['uncordon', name, '--yes', ...(fault ? ['-f', spec] : [])])
+      const code = await noderoll(['uncordon', name, '--yes', ...limits])
       if (code !== EXIT.done && (code !== EXIT.failed || fault === undefined))
         throw new Error(`the uncordon of ${name} has ended with exit code ${code}`)
       await requireCordoned(cluster, code === EXIT.done ? [] : [name])
@@ -69,6 +69,7 @@ export async function loopWithNoderoll(
     },
   })
   if (fault && patched.length > 1) throw new Error(`the bad patch has reached ${patched.length} nodes`)
+  if (broken.length > 0) throw new Error(`these instances do not work: ${broken.join(', ')}`)
   if (failedRequests + lostWrites > 0)
     throw new Error(`the loop has lost ${failedRequests} requests and ${lostWrites} acknowledged writes`)
 }
@@ -92,13 +93,13 @@ async function measureLoop(
   if (fault) await repair(print, cluster, fault, patched)
   if (stoppedAt && !(await tool.uncordon(stoppedAt, Promise.resolve())))
     throw new Error(`${stoppedAt.name} stays cordoned after its repair`)
-  const broken = await brokenInstances(cluster, PATIENTLY.timeoutMs, [PAIR])
+  const broken = await brokenInstances(cluster, RECOVERY_MS, [PAIR])
   print('broken_instances', broken.length, 'instances')
   const { acknowledged, lost, outagesInSeconds } = await stopWriting()
   print('acknowledged_writes', acknowledged, 'writes')
   print('lost_writes', lost, 'writes')
   print('longest_gap_of_writes', Math.max(0, ...outagesInSeconds), 's')
-  return { patched, failedRequests, lostWrites: lost }
+  return { patched, failedRequests, lostWrites: lost, broken }
 }
 
 async function loop(
