@@ -7,6 +7,8 @@ import { answerError, oneLine } from './errors.ts'
 const PAGE = '500'
 /** How many times a list may start again from the first page, if the list expires on the API server. */
 const RESTARTS = 2
+/** noderoll never reads them, and they take half the time to parse a list of pods. They contain no further array. */
+const MANAGED_FIELDS = /,"managedFields":\[[^"[\]]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"[\]]*)*\]/g
 
 /** The `metadata` fields that noderoll reads. Most are optional, because the API server omits empty fields. */
 export const METADATA = z.object({
@@ -28,7 +30,7 @@ export function objectIn<T>(answer: Answer, schema: z.ZodType<T>, doing: string)
   if (answer.code !== 200 && answer.code !== 201) throw answerError(answer, doing)
   let value: unknown
   try {
-    value = JSON.parse(answer.text)
+    value = JSON.parse(answer.text.replace(MANAGED_FIELDS, ''))
   } catch {
     throw new PortError('unreachable', `could not ${doing}: the response of ${answer.server} is not JSON`)
   }
