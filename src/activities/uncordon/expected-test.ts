@@ -26,11 +26,10 @@ export async function expectedTest(
   if ((await cluster.isAllowed({ verb: 'create', group: '', resource: 'pods', namespace }, signal)) === false)
     throw refuse(`this login may not create pods in ${namespace}`, GRANT_TEST_POD)
 
-  // One node may run the only DNS pod. A node that an earlier drain has marked may share the fault.
+  // One node may run the only DNS pod. A maintenance that goes in order reaches both ends only at its last node.
   const witnesses = nodes
     .filter((node) => !names.includes(node.name) && node.ready === 'ready' && !node.unschedulable && runsLinux(node))
-    .sort((a, b) => Number(a.beforeDrain !== undefined) - Number(b.beforeDrain !== undefined))
-    .slice(0, 2)
+    .filter((_, at, { length }) => at === 0 || at === length - 1)
   const run = async (pod: TestPod) => pod.end(await pod.start(POD_CHECKS), SLOW_PULL_SECONDS)
   const tests = await Promise.all(witnesses.map((node) => testOf(step, testPod, node, run, names[0])))
   const { obstacle, ...best }: TriedTest = tests.sort((a, b) => b.passed.length - a.passed.length)[0] ?? { passed: [] }

@@ -2,7 +2,15 @@
 
 import { describe, expect, it } from 'vitest'
 import { playDrains } from '../drain/case.ts'
-import { checkedLoopOver, type DrainEnd, type DrainStep, type DrainStory, MOVE, newPool } from '../drain/story.ts'
+import {
+  checkedLoopOver,
+  type DrainEnd,
+  type DrainStep,
+  type DrainStory,
+  loopOver,
+  MOVE,
+  newPool,
+} from '../drain/story.ts'
 import { DNS } from '../draw-test-pod.ts'
 import { upTo } from '../in-threads.ts'
 import type { App, BadChange, LifeEvent, Moment } from '../story.ts'
@@ -44,9 +52,7 @@ describe('the wait for the node', () => {
   })
 
   it.each<[string, Patch, Cluster]>([
-    ['begins a minute late', { reboots: [60] }, {}],
     ['begins a minute late, and takes five minutes', { reboots: [60] }, { machineSeconds: 300 }],
-    ['begins at the end of the wait, while the Node still looks Ready', { reboots: [85] }, {}],
     ['comes twice, the second time during the watch', { reboots: [0, 40] }, {}],
   ])('outlasts a reboot that %s', async (_, how, cluster) => {
     const [good] = await uncordons({ ...cluster, apps: [DB] }, maintain(how))
@@ -54,6 +60,24 @@ describe('the wait for the node', () => {
 
     expect(good).toMatchObject({ type: 'done', places: { db: ['w-1'] }, uncordon: { nodes: [{ hasRebooted: true }] } })
     expect(bad).toMatchObject({ type: 'WorkloadsUnhealthy', said: saying('default/db') })
+  })
+
+  it.each([60, 85])('outlasts a reboot after %i s, although the empty Node looks Ready', async (late) => {
+    const steps = [
+      drain('w-1'),
+      patch('w-1', { reboots: [late] }),
+      { ...uncordon('w-1'), spec: { verify: { testPod: false } } },
+    ]
+
+    expect(await uncordons({}, steps)).toMatchObject([{ type: 'done', uncordon: { nodes: [{ hasRebooted: true }] } }])
+  })
+
+  it('outlasts the late reboot of a repair', async () => {
+    const steps = [...maintain(), REPAIR, patch('w-1', { reboots: [60] }), uncordon('w-1')]
+
+    const ends = await uncordons({ bad: { symptom: 'no network' } }, steps)
+
+    expect(ends).toMatchObject([{ type: 'VerifyFailed' }, { type: 'done' }])
   })
 
   it('ends without a reboot, and earlier if the user expects none', async () => {
@@ -73,7 +97,11 @@ describe('the wait for the node', () => {
 
   it('follows a replaced Node, and cordons a bad one', async () => {
     const [good] = await uncordons({ apps: [DB] }, maintain({ deletesNode: true }))
-    const [bad] = await uncordons(CRASHING_DB, maintain({ deletesNode: true }))
+    const [bad] = await uncordons(CRASHING_DB, [
+      drain('w-1'),
+      patch('w-1', { deletesNode: true }),
+      { ...uncordon('w-1'), pause: 120 },
+    ])
 
     expect(good).toMatchObject({ type: 'done', said: saying(NOT_COMPARED), places: { db: ['w-1'] } })
     expect(bad).toMatchObject({ type: 'WorkloadsUnhealthy', cordoned: ['w-1'] })
@@ -219,11 +247,15 @@ describe('several nodes', () => {
     },
   )
 
-  it('are not excused by a broken node that kubectl has uncordoned', async () => {
-    const steps = [drain('w-4'), { do: 'maintain', node: 'w-4' }, ...maintain()] as const
+  it('are not excused by broken nodes that kubectl has uncordoned', async () => {
+    const steps = [...loopOver(['w-2', 'w-3']), ...maintain()]
 
-    for (const bad of [{ symptom: 'no network' }, { app: 'agent', symptom: 'crash' }] as const)
-      expect((await uncordons({ nodes: 4, bad }, steps)).map(statesIn)).toEqual([['failed']])
+    const ends = await uncordons(
+      { nodes: 5, apps: [{ ...DNS, on: ['w-4', 'w-5'] }], bad: { symptom: 'no network' } },
+      steps,
+    )
+
+    expect(ends.map(statesIn)).toEqual([['failed']])
   })
 
   it('return without the one that is bad', async () => {
@@ -274,20 +306,58 @@ describe('several nodes', () => {
 describe('the watch of the pods', () => {
   const SHOP: App = { name: 'shop', pinnedTo: 'w-1', uses: { app: 'db', symptom: 'crash' } }
 
-  it.each<[string, Cluster]>([
+  it.each<[string, Cluster, number?]>([
     ['a pod that crashes', CRASHING_DB],
     ['a pod that crashes after 20 s', { apps: [DB], bad: { app: 'db', symptom: 20 } }],
-    ['a pod that never gets Ready', { apps: [DB], bad: { app: 'db', symptom: 'unready' } }],
+    ['a pod that never gets Ready', { apps: [DB], bad: { app: 'db', symptom: 'unready' } }, 700],
+    [
+      'a pod that is replaced, and crashes again',
+      { ...CRASHING_DB, life: [{ what: 'delete pods', on: 'w-1', after: 'w-1 returns', at: 20 }] },
+    ],
     ['an image that cannot be pulled', { apps: [DB], bad: { app: 'db', symptom: 'no image' } }],
     ['a disk that does not attach', { apps: [DB], bad: { symptom: 'no disks' } }],
     ['a DaemonSet that crashes', { apps: [DB], bad: { app: 'agent', symptom: 'crash' } }],
-  ])('stops at %s, and a repeat succeeds only after the repair', async (_, cluster) => {
+  ])('stops at %s, and a repeat succeeds only after the repair', async (_, cluster, mostSeconds = 330) => {
     const again = { ...uncordon('w-1'), spec: { rebootWait: 0 } }
 
     const ends = await uncordons(cluster, [...maintain(), { ...again, pause: 600 }, REPAIR, again])
 
     expect(ends.map(({ verdict }) => verdict)).toEqual(['stop at a bad node', 'stop at a bad node', 'uncordoned'])
+    expect(ends[0]?.seconds).toBeLessThan(mostSeconds)
     expect(ends.at(-1)?.places.db).toEqual(['w-1'])
+  })
+
+  it('lets a repeat wait for the next pull of an image', async () => {
+    const life: LifeEvent[] = [
+      { what: 'registry fails', after: 'w-1 stops', lasts: 400 },
+      { what: 'create', app: 'web', after: 'w-1 stops', at: 280 },
+    ]
+    const again = { ...uncordon('w-1'), spec: { rebootWait: 0 }, pause: 60 }
+
+    const ends = await uncordons({ apps: [DB, { name: 'web', pinnedTo: 'w-1' }], life }, [...maintain(), again])
+
+    expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy' }, { type: 'done' }])
+  })
+
+  it('stops if a pod that needs the node finds no room there', async () => {
+    const apps = [{ name: 'hog', on: ['w-1'], fillsNode: true } as const, DB]
+
+    const [end] = await uncordons({ apps, life: [{ what: 'create', after: 'w-1 stops' }] }, maintain())
+
+    expect(end).toMatchObject({ verdict: 'stop at a bad node', said: saying('Unschedulable') })
+  })
+
+  it('stops if the node loses a label meanwhile', async () => {
+    const steps = [
+      drain('w-1'),
+      patch('w-1'),
+      { ...uncordon('w-1'), isInBackground: true },
+      { ...kubectl('label', 'node', 'w-1', 'pool-'), pause: 85 },
+    ] as const
+
+    const [end] = await uncordons({ apps: [DB, { name: 'web', pool: 'old', on: ['w-1'] }] }, steps)
+
+    expect(end).toMatchObject({ verdict: 'stop at a bad node', wereCordoned: ['w-1'] })
   })
 
   it('has a way out by name for an app that a bad deploy has broken meanwhile', async () => {
@@ -337,6 +407,16 @@ describe('the watch of the pods', () => {
     ] as const
 
     expect(await uncordons({ apps: [{ name: 'web', on: ['w-1', 'w-2'] }] }, steps)).toMatchObject([{ type: 'done' }])
+  })
+
+  it('sees the crash loop of a DaemonSet that is Ready in between', async () => {
+    const [end] = await uncordons({ bad: { app: 'agent', symptom: 40 } }, [
+      drain('w-1'),
+      patch('w-1'),
+      { ...uncordon('w-1'), pause: 170 },
+    ])
+
+    expect(end).toMatchObject({ type: 'WorkloadsUnhealthy', wereCordoned: [] })
   })
 
   it('has a way out by name for a DaemonSet', async () => {

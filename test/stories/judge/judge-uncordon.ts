@@ -2,6 +2,7 @@
 
 import { NODES } from '../../../simulation/kubernetes/kinds/node.ts'
 import { AT_BAD_NODE, type DrainEnd, type DrainWrong, type NodeStates } from '../drain/story.ts'
+import type { RunningApp } from '../world/app.ts'
 import type { RunningPod } from '../world/kubelets.ts'
 import type { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
@@ -67,7 +68,10 @@ function faultsOf(machine: Machine, { world, spec: { drainNodes, verify } }: Cas
   const fails = (pod: RunningPod): boolean =>
     faults.of(pod)?.by === 'change' && hasShown(pod) && !accepted.includes(`default/${pod.app?.name}`)
   const needsPool = [...world.apps.values()].some(({ given }) => given.pool === machine.pool)
+  const waits = ({ name, given, pods }: RunningApp): boolean =>
+    given.pinnedTo === machine.name && pods.length === 0 && !accepted.includes(`default/${name}`)
   return [
+    ...[...world.apps.values()].filter(waits).map(({ name }) => `has no pod of ${name}`),
     ...OF_NETWORK.filter((symptom) => isTested && faults.hits(machine, symptom)),
     ...(faults.hits(machine, 'no gpu') && !accepted.includes('nvidia.com/gpu') ? ['has no GPU'] : []),
     ...(needsPool && !node.metadata.labels?.pool && !accepted.includes('pool') ? ['has lost its label'] : []),
