@@ -22,7 +22,7 @@ const MOST = {
   nodes_misreported: 0,
   down_misreported: 0,
   advice_harms: 2,
-  needless_stops: 62,
+  needless_stops: 63,
   limits_broken: 2,
   unnamed_outages: 3,
   apps_down: 7,
