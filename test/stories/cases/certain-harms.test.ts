@@ -75,7 +75,7 @@ describe('a control-plane node', () => {
 })
 
 describe('a PDB that can never allow the eviction', () => {
-  const WEB = { name: 'web', on: ['w-1', 'w-2'], minAvailable: 2 } as const
+  const WEB = { name: 'web', on: ['w-1', 'w-2'], minAvailable: 2, maxSurge: 0 } as const
 
   it.each([W1, MOVE])('refuses the drain %j before the database has moved', async (asked) => {
     const steps = [drain(asked)]
@@ -86,7 +86,11 @@ describe('a PDB that can never allow the eviction', () => {
   })
 
   it('refuses a resize, and its first advice keeps both replicas up', async () => {
-    const ends = await play({ apps: [WEB], runs: [{}, { follows: /drain\.startFirst/ }] })
+    const ends = await play({
+      apps: [{ ...WEB, maxSurge: 1 }],
+      spec: { drain: { startFirst: [] } },
+      runs: [{}, { follows: /drain\.startFirst/ }],
+    })
 
     expect(ends).toMatchObject([
       { ...REFUSED, said: saying(/Next: start .* drain\.startFirst/) },
@@ -102,7 +106,7 @@ describe('a PDB that can never allow the eviction', () => {
 
   it.each<[string, App, Partial<Story>]>([
     ['has a replica to spare', { ...WEB, minAvailable: 1 }, {}],
-    ['has a single replica that starts first', { ...WEB, on: ['w-1'], minAvailable: 1 }, {}],
+    ['has a single replica that starts first', { ...WEB, on: ['w-1'], minAvailable: 1, maxSurge: 1 }, {}],
     ['waits for a starting pod', { ...WEB, start: 200 }, { life: [{ what: 'scale', app: 'web', at: -10 }] }],
   ])('is not one that %s', async (_, app, fields) => {
     expect(await play({ apps: [app], ...fields })).toMatchObject([{ type: 'done' }])

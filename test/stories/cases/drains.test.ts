@@ -28,7 +28,11 @@ describe('the pods of a drained node', () => {
   })
 
   it('moves replicas a few at a time, and ends once the last has stayed Ready for 30 s', async () => {
-    const [end] = await playDrains({ apps: [{ name: 'web', on: Array(4).fill('w-1') }], steps: [W1], isExact: true })
+    const [end] = await playDrains({
+      apps: [{ name: 'web', on: Array(4).fill('w-1'), maxSurge: 0 }],
+      steps: [W1],
+      isExact: true,
+    })
 
     expect(end).toMatchObject({ type: 'done', fewest: { web: 3 } })
     expect(end.places.web).toHaveLength(4)
@@ -37,7 +41,7 @@ describe('the pods of a drained node', () => {
   })
 
   it('repeats a refused eviction within a second after its PDB allows it', async () => {
-    const apps = [{ name: 'web', on: Array(3).fill('w-1'), start: 21, budget: true } as const]
+    const apps = [{ name: 'web', on: Array(3).fill('w-1'), start: 21, budget: true, maxSurge: 0 } as const]
     // Otherwise, noderoll itself waits for each new pod, and the PDB refuses nothing.
     const spec = { workloads: { skip: [{ namespace: 'default' }] } }
 
