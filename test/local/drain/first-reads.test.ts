@@ -6,7 +6,14 @@ import { cordon } from '../../support/rollout/batch-nodes.ts'
 import { BUDGETS, PODS } from '../../support/rollout/batch-pods.ts'
 import type { Ended } from '../../support/rollout/command.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
-import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.ts'
+import {
+  AT_ONCE,
+  allowDrain,
+  cordonedNodes,
+  drainShell,
+  drainSpec,
+  nodesOf,
+} from '../../support/rollout/drain-shell.ts'
 import { temporalCli } from '../../support/rollout/local-commands.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
 import { waitUntil } from '../../support/wait.ts'
@@ -52,7 +59,7 @@ exec "${await temporalCli()}" "$@"
     }
     const ended = await drain.ended
     await audit.settled()
-    return { ...ended, sent: await audit.since(start, ({ userAgent }) => userAgent.startsWith('noderoll/')) }
+    return { ...ended, sent: await audit.since(start, ({ userAgent }) => userAgent.split('/')[0] === 'noderoll') }
   }
 
   it('plans before its server has started, and lists all pods, forecasts and checks its rights once', async () => {
@@ -95,6 +102,24 @@ exec "${await temporalCli()}" "$@"
 
     expect([code, stdout + stderr]).toEqual([3, expect.stringMatching(reason)])
     expect(sent.filter(changesNode)).toEqual([])
+  })
+
+  it("a team's worker refuses under the Lease and frees it, and a repeat forecasts once", async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'web', { on: ['w-1', 'w-2'], startMs: 0 })
+    await addBarePod('debug', 'w-1')
+    await allowDrain(bed)
+    await bed.startWorker()
+    const drain = async () => (await bed.start(drainSpec(bed, { names: ['w-1'] }))).result()
+
+    await expect(drain()).rejects.toMatchObject({ cause: { type: 'SettingsRefused' } })
+    expect([await cordonedNodes(bed), await bed.leaseHolder()]).toEqual([[], null])
+
+    await bed.kube.api.ok('DELETE', `${PODS}/debug?gracePeriodSeconds=0`)
+    const start = await bed.kube.audit.mark()
+    expect(await drain()).toMatchObject({ outcome: 'done' })
+    await bed.kube.audit.settled()
+    expect(await bed.kube.audit.since(start, forecasts)).toHaveLength(1)
   })
 
   it('refuses after the answer y if the other node has filled up meanwhile', async () => {
