@@ -5,8 +5,11 @@ import { optionsOf } from '../../core/remedies/of-uncordon.ts'
 import { printableLine } from '../../core/text/printable.ts'
 import type { UncordonRequest } from '../../spec/uncordon.ts'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from '../output/exit-codes.ts'
+import { shortTime } from '../output/progress-text.ts'
 import { uncordonText } from '../output/uncordon-text.ts'
 import type { LocalSession } from './local-session.ts'
+
+const ENDS = { inService: 'in service', failed: 'failed', cancelled: '' }
 
 /** `again` is the command that repeats this one. */
 export async function followUncordon(
@@ -26,13 +29,13 @@ export async function followUncordon(
     cancel.abort()
   })
   const onProgress = ({ nodes }: UncordonResult): void => {
-    for (const { name, waitsFor = [], state, error } of nodes) {
-      const line =
-        state === 'waiting' ? waitsFor.join('; ') : error ? 'failed' : state === 'inService' ? 'in service' : ''
-      const isNews = state === 'waiting' || nodes.some((one) => one.state === 'waiting')
-      if (line !== '' && isNews && line !== said.get(name))
-        output.note(printableLine(`${name}: ${state === 'waiting' ? 'waiting: ' : ''}${line}`))
-      if (line !== '') said.set(name, line)
+    // The result follows at once.
+    if (nodes.every(({ state }) => state !== 'waiting')) return
+    for (const { name, waitsFor = [], state } of nodes) {
+      const line = state === 'waiting' ? waitsFor.join('; ') && `waiting: ${waitsFor.join('; ')}` : ENDS[state]
+      if (line === '' || line === said.get(name)) continue
+      said.set(name, line)
+      output.note(printableLine(`${shortTime(new Date().toISOString())} ${name}: ${line}`))
     }
   }
   try {
