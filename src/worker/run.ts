@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8'
 import { Client } from '@temporalio/client'
 import type { NativeConnection, Worker } from '@temporalio/worker'
 import { NoderollError } from '../client/noderoll-error.ts'
@@ -22,9 +21,6 @@ const PROBE_MS = 2_000
 export async function runWorker(config: WorkerConfig): Promise<void> {
   // Set the same time zone on all workers, so that a replay of a workflow gets the same times.
   process.env.TZ = 'UTC'
-  // Start garbage collection earlier, because large lists of nodes would otherwise fill the memory.
-  // `npm run bench -- scale` measures the memory.
-  setFlagsFromString('--heap-growing-percent=50')
   const metrics = config.metricsAddress === null ? null : await startMetrics(config.metricsAddress)
   const runtime = installTelemetry({ ...config, metricsAddress: metrics?.sdkAddress ?? null })
   for (const { name, value, from } of config.described)

@@ -7,12 +7,15 @@ import { RESOURCES } from './resize.ts'
  * Returns a test of whether one of these pods finds room, wherever the scheduler puts the others first. To keep it out,
  * they must fill each node that suits it. They can be too few for that, or too small.
  */
-export function sureOfRoom(pods: readonly PodRecord[], rooms: readonly Room[]): (pod: PodRecord) => boolean {
+export function sureOfRoom(
+  pods: readonly PodRecord[],
+  rooms: readonly Room[],
+  roomsFor = candidatesAmong(rooms, ({ node }) => node),
+): (pod: PodRecord) => boolean {
   const all = requestsOf(pods)
   const largestFirst = (resource: keyof Resources): PodRecord[] =>
     [...pods].sort((a, b) => b.requests[resource] - a.requests[resource])
   const bySize = { cpu: largestFirst('cpu'), memoryMiB: largestFirst('memoryMiB') }
-  const roomsFor = candidatesAmong(rooms, ({ node }) => node)
   return (pod) => {
     if (mayLackDevice(pod, pods, roomsFor(pod))) return false
     const own = requestsOf([pod])

@@ -77,7 +77,7 @@ function packedInto(
   const mayFindRoom = (pod: PodRecord): boolean =>
     begun(pod)?.kind !== 'onlyHere' && !isRefused(pod) && roomsFor(pod).some((room) => mayFit(pod, room))
   const rivals = movable.filter(mayFindRoom)
-  const sure = new Set(rivals.filter(sureOfRoom(rivals, rooms)))
+  const sure = new Set(rivals.filter(sureOfRoom(rivals, rooms, roomsFor)))
   const unsure = movable.filter((pod) => !sure.has(pod))
 
   const urgent = unsure.length > 0 ? urgentPods(movable, leaving, pods, facts) : undefined

@@ -22,5 +22,5 @@ export function withProvenBootId(node: NodeRecord, isShared: boolean): NodeRecor
 
 /** True if an id is empty, too long, a word like `redacted`, or one repeated character (zeros, `xxxxxxxx-…`). */
 export function isBlank(id: string): boolean {
-  return id.length > LONGEST || new Set(id.replace(/[^A-Za-z0-9]/g, '')).size <= 1 || HIDDEN.test(id)
+  return id.length > LONGEST || /^(.?)\1*$/.test(id.replace(/[^A-Za-z0-9]/g, '')) || HIDDEN.test(id)
 }
