@@ -32,4 +32,5 @@ fi
 # The name of the link tells whether kubectl has started noderoll as its plugin.
 export NODEROLL_STARTED_AS="$0"
 # Without the "--", Node.js would take noderoll's option --env-file for itself.
-exec "$root/bin/node" -- "$main" "$@"
+# A heap that begins small is collected again and again while noderoll lists the pods.
+exec "$root/bin/node" --initial-old-space-size=256 -- "$main" "$@"
