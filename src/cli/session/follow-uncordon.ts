@@ -20,7 +20,7 @@ export async function followUncordon(
   const withCommands = (remedies: readonly Remedy[]): Remedy[] =>
     remedies.map((one) => {
       const more = optionsOf(one)
-      return more === null ? one : { ...one, command: [...again, ...more] }
+      return more === null ? one : { ...one, [one.command ? 'retry' : 'command']: [...again, ...more] }
     })
   const [cancel, said] = [new AbortController(), new Map<string, string>()]
   interrupts.divert(() => {

@@ -1,8 +1,9 @@
 import { type Remedy, risky, safestFirst } from '../findings/remedy.ts'
-import type { PodRecord } from '../model/pods.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
 import { withoutKind } from '../model/workload-state.ts'
 import { waysToLose } from '../offer/losses.ts'
 import { nameToLose } from '../offer/pod-checks.ts'
+import { logWords } from '../rescue/log-command.ts'
 import { bounded, sayNames } from '../text/lists.ts'
 import { byWorkload, isDaemonSet } from '../workloads/workload.ts'
 
@@ -26,15 +27,23 @@ export function waysPastPods(pods: readonly PodRecord[]): Remedy[] {
   const ignore = bounded(ids.filter((id) => !isDaemonSet(id)).map(withoutKind))
   const text = `if the node is not the cause, add ${sayNames(ignore)} to drainNodes.ignore`
   const risk = 'a node that cannot run these pods can pass'
-  return ignore.length === 0 ? ofOffer : [...ofOffer, risky('accept', { text, spec: { drainNodes: { ignore } }, risk })]
+  const [command] = pods.flatMap((pod) => (pod.crash?.container ? [logWords(podName(pod), pod.crash.container)] : []))
+  return [
+    ...(command ? [{ kind: 'repair', text: 'fix what the log of the crash shows', command } as const] : []),
+    ...ofOffer,
+    ...(ignore.length > 0 ? [risky('accept', { text, spec: { drainNodes: { ignore } }, risk })] : []),
+  ]
 }
 
 /** Returns the ways on after a stop, the safest first. */
-export function waysAfterUncordon(ofSteps: readonly Remedy[]): Remedy[] {
-  const [first, ...later] = safestFirst(ofSteps)
-  const isRepair = first?.kind === 'repair'
-  const text = `${isRepair ? first.text : 'fix the cause'}, then repeat the uncordon`
-  return [{ kind: 'repair', text }, ...(isRepair || !first ? [] : [first]), ...later]
+export function waysAfterUncordon(ofSteps: readonly Remedy[], awaitsReboot: boolean): Remedy[] {
+  const all = safestFirst(ofSteps)
+  const repair = all.find(({ kind }) => kind === 'repair') ?? { kind: 'repair', text: 'fix the cause' }
+  const sooner = awaitsReboot ? '. If the repair needs no reboot, set rebootWait to 0' : ''
+  return [
+    { ...repair, text: `${repair.text}, then repeat the uncordon${sooner}` },
+    ...all.filter((one) => one !== repair),
+  ]
 }
 
 /** Returns the options of `noderoll uncordon` that stand for the fields of a remedy. Null if those need a spec. */

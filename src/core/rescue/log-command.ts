@@ -5,9 +5,12 @@ import { gapsWith, type Judged } from '../workloads/judgement.ts'
 
 /** Returns the command that shows the run of the container that has crashed. Null for a pod without a crash. */
 export function logCommand({ pod, container }: Pick<PodFailure, 'pod' | 'container'>): string | null {
+  return container === undefined ? null : sayCommand(logWords(pod, container))
+}
+
+export function logWords(pod: string, container: string): string[] {
   const [namespace = '', name = ''] = pod.split('/')
-  if (container === undefined) return null
-  return sayCommand(['kubectl', 'logs', name, '-n', namespace, '-c', container, '--previous'])
+  return ['kubectl', 'logs', name, '-n', namespace, '-c', container, '--previous']
 }
 
 /** A move deletes the log. So a wait names the command while the pod is still there. */
