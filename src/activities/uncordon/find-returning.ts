@@ -1,9 +1,9 @@
 import { failure } from '../../api/failures.ts'
-import { rolesIn } from '../../core/cluster/drain-roles.ts'
 import { sayFinding } from '../../core/findings/finding.ts'
 import { isMove, MOST_DRAINED } from '../../core/model/node-drain.ts'
 import { sayNames } from '../../core/text/lists.ts'
 import { whyNotFree } from '../../core/uncordon/other-jobs.ts'
+import { returningNames } from '../../core/uncordon/selection.ts'
 import { uncordonRightsRefusals } from '../../ports/drain-rights.ts'
 import { defineStep } from '../run/define-step.ts'
 import { expectedTest } from './expected-test.ts'
@@ -17,9 +17,9 @@ export const findReturning = defineStep<'findReturning'>(
     if (lacking) throw failure('NotAllowed', sayFinding(lacking))
 
     const [nodes, { value: record }] = await Promise.all([cluster.nodes(signal), records.read(signal)])
-    const { sources } = rolesIn(nodes, asked)
-    const names = asked.names ?? sources.map(({ name }) => name)
-    const drained = record.lastDrain && !isMove(record.lastDrain) ? record.lastDrain.nodes.names : []
+    const last = record.lastDrain && !isMove(record.lastDrain) ? record.lastDrain : null
+    const [names, drained] = [returningNames(asked, nodes, last), last?.nodes.names ?? []]
+    const sources = nodes.filter(({ name }) => names.includes(name))
     // A maintenance may replace a Node. Any other unknown name is a mistake.
     const unknown = names.filter((name) => !drained.includes(name) && !sources.some((node) => node.name === name))
     if (names.length === 0 || unknown.length > 0) {

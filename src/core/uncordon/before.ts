@@ -3,7 +3,7 @@
 import { machineOfNode } from '../cluster/drain-roles.ts'
 import { beforeOf } from '../marks/before-drain.ts'
 import type { BeforeDrain } from '../model/before-drain.ts'
-import type { NodeRecord } from '../model/node.ts'
+import { isOpenToPods, type NodeRecord } from '../model/node.ts'
 import type { PodRecord } from '../model/pods.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { isOfCondition } from '../offer/faults.ts'
@@ -34,6 +34,15 @@ export function guessedBefore(node: NodeRecord, pods: readonly PodRecord[]): Bef
     .map(({ namespace, name }) => ({ namespace, name, isOrdinary: true as const }))
   const taints = node.taints.filter((taint) => !isOfCondition(taint))
   return { bootId: node.bootId, offer: boundedOffer({ taints, daemonSets, uid: node.uid }) }
+}
+
+export function sayUncompared({ served, offer }: BeforeDrain): string[] {
+  if (served !== undefined) return []
+  const taints = offer.taints.filter((taint) => !isOpenToPods({ taints: [taint] }))
+  return [
+    'no drain has noted its devices, labels and DaemonSets, so noderoll could not compare them',
+    ...taints.map((taint) => `the taint ${taint} keeps pods away; if that belongs to the maintenance, remove it`),
+  ]
 }
 
 export function hasRebooted({ bootId }: Pick<BeforeDrain, 'bootId'>, node: Pick<NodeRecord, 'bootId'>): boolean {

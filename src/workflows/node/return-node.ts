@@ -9,7 +9,7 @@ import { NO_SETTINGS } from '../../core/model/pool.ts'
 import type { NodeTest } from '../../core/model/test-pod.ts'
 import { notTested } from '../../core/offer/pod-checks.ts'
 import { MOST_TIMEOUTS } from '../../core/uncordon/arrivals.ts'
-import { hasRebooted } from '../../core/uncordon/before.ts'
+import { hasRebooted, sayUncompared } from '../../core/uncordon/before.ts'
 import { workloadPolicy } from '../../core/workloads/workload.ts'
 import { thisRollout } from '../phases/begin.ts'
 import { SLACK_SECONDS, type StepOptions, step } from '../steps.ts'
@@ -70,13 +70,7 @@ export async function returnNode(
     const { isCordoned } = await endTrial(spec, name, 'passed')
     if (isCordoned !== false) throw failure('NodeChanged', `another client has cordoned or deleted ${name} meanwhile`)
     const { gap } = healthy.test ?? test
-    const warnings = [
-      ...(before.served
-        ? []
-        : ['no drain has noted its devices, labels and DaemonSets, so noderoll could not compare them']),
-      ...(gap ? [`its network is ${gap}`] : []),
-      ...healthy.warnings,
-    ]
+    const warnings = [...sayUncompared(before), ...(gap ? [`its network is ${gap}`] : []), ...healthy.warnings]
     return { state: 'inService', isCordoned, hasRebooted: hasRebooted(before, verified), workloads: served, warnings }
   }
   throw failure('VerifyFailed', `${name} went down ${MOST_BOOTS} times after its checks`)

@@ -114,6 +114,30 @@ describe('the wait for the node', () => {
     expect(await uncordons({ gpus: 1, bad: { symptom: 'no gpu' } }, steps)).toMatchObject([{ type: 'VerifyFailed' }])
   })
 
+  it('awaits a Node that its selector has drained, and that is missing now', async () => {
+    const asked = { selector: 'pool=rack' }
+    const steps = [
+      { do: 'drain', asked },
+      patch('n-2', { deletesNode: true }),
+      { do: 'uncordon', asked, spec: { rebootWait: 0 }, pause: 1 },
+    ] as const
+
+    const [end] = await uncordons({ added: newPool(2, { pool: 'rack' }) }, steps)
+
+    expect(end?.uncordon?.nodes.map(({ name, state }) => `${name} ${state}`)).toEqual([
+      'n-1 inService',
+      'n-2 inService',
+    ])
+  })
+
+  it('names a taint that it cannot compare', async () => {
+    const steps = [kubectl('cordon', 'n-1'), uncordon('n-1')]
+
+    const [end] = await uncordons({ added: newPool(1, { taint: 'maintenance' }) }, steps)
+
+    expect(end).toMatchObject({ type: 'done', said: saying('taint maintenance:NoSchedule') })
+  })
+
   it('expects no reboot in the old pool of a move, and keeps the note of its files', async () => {
     const minio: App = { name: 'minio', kind: 'DaemonSet', folders: [{ at: '/data', onNode: '/var/lib/minio' }] }
 
