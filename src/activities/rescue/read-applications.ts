@@ -13,13 +13,13 @@ import { doubtedAmong, downIn, podsOnChanged, runningNodes, stateNow, unexcused 
 import { rescueRemedies } from '../../core/rescue/advice.ts'
 import { failingOnChanged } from '../../core/rescue/failing-pods.ts'
 import { notedIn, noteOf } from '../../core/rescue/noted-pods.ts'
-import { bounded } from '../../core/text/lists.ts'
+import { bounded, sayNames } from '../../core/text/lists.ts'
 import type { Judged } from '../../core/workloads/judgement.ts'
 import { isCreatedSince, mayBeSlow, timingOf } from '../../core/workloads/pod-health.ts'
 import type { PodLookup } from '../../core/workloads/pod-lookup.ts'
 import { isSkipped } from '../../core/workloads/scope.ts'
 import type { Surroundings } from '../../core/workloads/surroundings.ts'
-import { alarmSeconds } from '../../core/workloads/watch.ts'
+import { alarmSeconds, awaitsRestart } from '../../core/workloads/watch.ts'
 import { isFinished } from '../../core/workloads/workload.ts'
 import { PortError } from '../../ports/errors.ts'
 import { inParallel } from '../../ports/in-parallel.ts'
@@ -35,6 +35,8 @@ import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.ts'
 import { storeNotes } from './store-notes.ts'
 
 const LONGEST_SECONDS = 60
+/** A kubelet starts a crashed container again after at most five minutes. */
+const BACK_OFF_SECONDS = 330
 const MOST_NODES = 10
 
 type Found = Pick<Concluded, 'outages' | 'aftermath' | 'unexcused'>
@@ -47,15 +49,29 @@ export async function readApplications(step: Step, input: ReleaseInput, facts: C
   const tooLate = (): Error => new PortError('unreachable', 'the pods of the cluster did not arrive in time')
   const seconds = Math.min(LONGEST_SECONDS, step.attempt.givenSeconds / 4)
   try {
-    return await inTime(step.attempt, 2 * seconds, tooLate, (attempt) =>
-      // A pod can restart between the last check and this moment.
-      poll(
-        attempt,
-        Math.min(seconds, alarmSeconds(timingOf(applications.workloads))),
-        () => readOnce({ ...step, attempt }, input, applications, facts),
-        ({ unexcused = [] }) => sayDown(unexcused)[0] ?? false,
-      ),
-    )
+    const timing = timingOf(applications.workloads)
+    const look = (): Promise<Found> =>
+      inTime(step.attempt, 2 * seconds, tooLate, (attempt) =>
+        // A pod can restart between the last check and this moment.
+        poll(
+          attempt,
+          Math.min(seconds, alarmSeconds(timing)),
+          () => readOnce({ ...step, attempt }, input, applications, facts),
+          ({ unexcused = [] }) => sayDown(unexcused)[0] ?? false,
+        ),
+      )
+    const found = await look()
+    if (found.unexcused === undefined) return found
+
+    // The job may have cured the server of a client that an earlier one has left in its back-off.
+    const [down, moved] = [found.unexcused, runningChanges(facts).flatMap((one) => one.workloads.map(({ id }) => id))]
+    const read = (): Promise<PodLookup> => step.connections.cluster.allPods('recent', step.attempt.signal)
+    const whyWait = (pods: PodLookup): string | false =>
+      down.every((id) => awaitsRestart({ id, around: timing }, pods.of(id), moved, pods)) &&
+      `the next start of ${sayNames(down)}`
+    if (!whyWait(await read())) return found
+    await poll(step.attempt, Math.min(BACK_OFF_SECONDS, step.attempt.givenSeconds / 4), read, whyWait)
+    return await look()
   } catch (error) {
     if (!(error instanceof PortError)) throw error
     return {}

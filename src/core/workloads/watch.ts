@@ -121,13 +121,20 @@ export function hasNoExcuse(
   return calmSeconds(judged, disturbed, pods) > (lastTrySeconds(faulty) ?? alarmSeconds(judged.around))
 }
 
+type Client = { readonly id: WorkloadId; readonly around: Timing }
+
 /** True if its pods are in their back-off since before another workload came back. Such a client gets one more start. */
-export function awaitsRestart(judged: Judged, disturbed: readonly WorkloadId[], pods: PodLookup): boolean {
-  return calmSeconds(judged, disturbed, pods) <= (lastTrySeconds(lackingPods(judged)) ?? -1)
+export function awaitsRestart(
+  client: Client,
+  failing: readonly PodRecord[],
+  disturbed: readonly WorkloadId[],
+  pods: PodLookup,
+): boolean {
+  return calmSeconds(client, disturbed, pods) <= (lastTrySeconds(failing) ?? -1)
 }
 
 /** Returns the time since the last of the other `disturbed` workloads came back. */
-function calmSeconds({ id, around }: Judged, disturbed: readonly WorkloadId[], pods: PodLookup): number {
+function calmSeconds({ id, around }: Client, disturbed: readonly WorkloadId[], pods: PodLookup): number {
   const upSeconds = disturbed.flatMap((other) => {
     const times = pods.of(other).flatMap((pod) => (isAvailable(pod, around) ? (pod.readySeconds ?? 0) : []))
     return other === id || times.length === 0 ? [] : Math.max(...times)
