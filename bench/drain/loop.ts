@@ -24,8 +24,8 @@ const RECOVERY_MS = 60_000
 
 interface LoopTool {
   drain(host: SimulatedHost): Promise<unknown>
-  /** Returns false if the loop must end. */
-  uncordon(host: SimulatedHost, rebooted: Promise<unknown>): Promise<boolean>
+  /** Returns false if the loop must end. Without `rebooted`, the host does not reboot. */
+  uncordon(host: SimulatedHost, rebooted?: Promise<unknown>): Promise<boolean>
 }
 
 interface Harm {
@@ -59,8 +59,8 @@ export async function loopWithNoderoll(
       const code = await noderoll(['drain', name, '--yes'])
       if (code !== EXIT.done) throw new Error(`the drain of ${name} has ended with exit code ${code}`)
     },
-    async uncordon({ name }) {
-      const code = await noderoll(['uncordon', name, '--yes', ...limits])
+    async uncordon({ name }, rebooted) {
+      const code = await noderoll(['uncordon', name, '--yes', ...limits, ...(rebooted ? [] : ['--reboot-wait', '0'])])
       if (code !== EXIT.done && (code !== EXIT.failed || fault === undefined))
         throw new Error(`the uncordon of ${name} has ended with exit code ${code}`)
       await requireCordoned(cluster, code === EXIT.done ? [] : [name])
@@ -91,7 +91,7 @@ async function measureLoop(
   const failedRequests = printRequests(print, traffic, SERVICES)
 
   if (fault) await repair(print, cluster, fault, patched)
-  if (stoppedAt && !(await tool.uncordon(stoppedAt, Promise.resolve())))
+  if (stoppedAt && !(await tool.uncordon(stoppedAt)))
     throw new Error(`${stoppedAt.name} stays cordoned after its repair`)
   const broken = await brokenInstances(cluster, RECOVERY_MS, [PAIR])
   print('broken_instances', broken.length, 'instances')
