@@ -30,7 +30,7 @@ describeRollout('the page "Drain from a script"', {}, (bed) => {
   const ssh = new HostsBed(bed)
 
   const shellLoop: Runbook = async (script, commands, env) => {
-    for (const host of ssh.hosts.hosts) await host.write('/home/core/maintain.sh', `${script}${REBOOT}\n`, 0o755)
+    for (const host of ssh.hosts.hosts) await host.write('/srv/core/maintain.sh', `${script}${REBOOT}\n`, 0o755)
     return commands.startProgram('sh', ['-c', blockOf('sh')], env).ended
   }
 
@@ -52,7 +52,7 @@ describeRollout('the page "Drain from a script"', {}, (bed) => {
     await ssh.start({ nodes: NODES })
     const { hosts, keyFile, knownHostsFile } = ssh.hosts
     for (const host of hosts) {
-      await host.run("useradd -m -p '*' core && cp -r ~root/.ssh ~core/ && chown -R core ~core")
+      await host.run("useradd -m -d /srv/core -p '*' core && cp -r ~root/.ssh ~core/ && chown -R core ~core")
       await host.write('/etc/sudoers.d/core', 'Defaults !fqdn\ncore ALL=(ALL) NOPASSWD: ALL\n', 0o440)
     }
     followFile(hosts, '/etc/patch', (name, text) =>
