@@ -43,7 +43,7 @@ type OfNode = InCluster & { readonly node: BatchNode & { readonly node: string }
 /** The steps of `uncordonNodes`. None needs the Lease. */
 export interface UncordonActivities {
   checkUncordon(input: { readonly request: unknown }): Promise<UncordonSpec>
-  /** `drained` are those of the last maintenance. `test` is what each must pass. */
+  /** `drained` are those that a maintenance may have replaced. `test` is what each must pass. */
   findReturning(input: {
     readonly spec: RolloutSpec
   }): Promise<{ readonly names: readonly string[]; readonly drained: readonly string[]; readonly test: NodeTest }>

@@ -46,12 +46,12 @@ describe('the help of noderoll', () => {
     },
   )
 
-  it('begins with check, drain and the five commands that everyone needs, and has the options after all commands', () => {
+  it('begins with check, drain, uncordon and the five commands that everyone needs, and has the options after all commands', () => {
     const help = helpOf(program())
 
     const groups = help.split('\n\n').map((group) => group.match(/(?<=^ {2})\S+/gm))
     expect(groups.slice(2, 4)).toEqual([
-      ['check', 'drain'],
+      ['check', 'drain', 'uncordon'],
       ['init', 'plan', 'run', 'status', 'undo'],
     ])
     expect(help).toMatch(/\n {2}completion .*\nOptions:\n.*--address/s)

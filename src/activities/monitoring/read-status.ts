@@ -86,13 +86,12 @@ export const readStatus = defineStep<'readStatus'>(
 
     // Without machines, noderoll can say nothing about pools, or about the nodes that another job has left.
     const { account: _, scope: __, openChanges: ___, remedies: ____, ...ofNodes } = status
-    const isDrained = (node: NodeRecord): boolean => {
+    const drained = lastDrain === null || isMove(lastDrain) ? [] : lastDrain.cordoned.names
+    const awaitsUncordon = (node: NodeRecord): boolean => {
       const before = beforeOf(node)
-      return before
-        ? !before.isMove
-        : lastDrain !== null && !isMove(lastDrain) && lastDrain.cordoned.names.includes(node.name)
+      return before ? !before.isMove : node.unschedulable && drained.includes(node.name)
     }
-    const awaiting = facts.nodes.filter((node) => node.unschedulable && isDrained(node)).map(({ name }) => name)
+    const awaiting = facts.nodes.filter(awaitsUncordon).map(({ name }) => name)
     const drains = {
       last: lastDrain,
       otherError: beside.lastError,

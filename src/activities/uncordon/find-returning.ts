@@ -30,6 +30,6 @@ export const findReturning = defineStep<'findReturning'>(
       throw failure('InvalidSpec', `${names.length} nodes have ${asked.selector}; choose at most ${MOST_DRAINED}`)
     const [busy] = sources.flatMap((node) => whyNotFree(node) ?? [])
     if (busy) throw failure('ClusterBusy', busy)
-    return { names, drained, test: await expectedTest(step, spec, nodes, names) }
+    return { names, drained: asked.names ?? drained, test: await expectedTest(step, spec, nodes, names) }
   },
 )

@@ -18,7 +18,11 @@ import { stopScreen } from './stop-text.ts'
 export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Reader, verbose = false): string {
   const { cluster, holder, holderState, interruption, lastStop, lastError, drains, problems } = status
   const { last: drain = null, otherError = null, awaitingUncordon: awaiting = [] } = drains ?? {}
+  const unnamed = lastStop ? awaiting.filter((name) => !drain?.emptied.names.includes(name)) : awaiting
   const others = [
+    holder === null &&
+      unnamed.length > 0 &&
+      `To check the drained nodes, and use them again, run: ${sayCommand(uncordoning(unnamed).command)}`,
     otherError !== null && styleText('yellow', `Another job has stopped: ${otherError}. Its spec shows more`),
     ...problems.map((problem) => styleText('red', `problem: ${problem}`)),
   ]
@@ -55,9 +59,6 @@ export function drainStatusText(status: ClusterStatus & HolderNow, reader?: Read
     ],
     last ? [`At the end of the last drain: ${last[0]}`, ...last.slice(1)] : [],
     [
-      holder === null &&
-        awaiting.length > 0 &&
-        `To check the drained nodes, and use them again, run: ${sayCommand(uncordoning(awaiting).command)}`,
       (isOver || !drain?.areProtected) &&
         sayProtected({ ...status, protectedNodes: status.protectedNodes?.filter((name) => !awaiting.includes(name)) }),
       ...others,

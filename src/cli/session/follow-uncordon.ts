@@ -44,7 +44,7 @@ export async function followUncordon(
     const remedies = withCommands(
       failed || result.isDone ? result.remedies : [{ kind: 'retry', text: 'repeat the uncordon' }],
     )
-    output.answer({ ...result, remedies }, uncordonText)
+    output.event({ ...result, remedies }, (value) => uncordonText(value, output.knownSpec))
     return result.isDone ? EXIT.done : failed ? EXIT.failed : EXIT.cancelled
   } catch (error) {
     if (!(error instanceof NoderollError) || error.remedies.length === 0) throw error

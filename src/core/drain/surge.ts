@@ -50,15 +50,15 @@ export function surgeOf(pod: PodRecord, facts: SurgeFacts): number {
   return savesTime || needsAllPods(facts) ? moving - atOnce : 0
 }
 
-/** Returns why a pod of the surge keeps serving, whatever the limit allows. */
+/** Returns why a pod of the surge keeps serving, whatever the limit allows. It continues "it is". */
 export function whySurgeStays({ pods, leaving, timing }: SurgeFacts, proof: Proof | undefined): string | null {
   const isNew = (pod: PodRecord): boolean =>
     pod.ready ? (pod.readySeconds ?? 0) < (proof?.proofSeconds ?? 0) + NEXT_EVICTION_SECONDS : isStarting(pod, timing)
   const staying = pods.filter((pod) => !leaving.includes(pod))
-  if (leaving.length > 0 && staying.some(isNew)) return 'it serves until the other pods of its Deployment have moved'
+  if (leaving.length > 0 && staying.some(isNew)) return 'kept running until the other pods of the Deployment have moved'
   const seconds = proof ? Math.min(2 * proof.proofSeconds, proof.mostSeconds) : 0
   const isReliable = (pod: PodRecord): boolean =>
     isServing(pod) && (!proof?.changed.has(pod.nodeName ?? '') || (pod.readySeconds ?? 0) >= seconds)
   if (staying.some(isReliable)) return null
-  return `the last old pod of a Deployment serves until a new one has been Ready for ${Math.round(seconds)} s`
+  return `kept running until a new pod of the Deployment has been Ready for ${Math.round(seconds)} s`
 }

@@ -121,7 +121,9 @@ function commandsOf(
   const stock = temporal && call ? [temporalCommand(call, temporal)] : []
   const own = (words: readonly string[] | undefined): string[] =>
     words && (noderoll || stock.length === 0) ? [noderollCommand(words, noderoll ?? {}), ...stock] : stock
-  if (command === undefined || (command[0] === 'noderoll' && retry === undefined)) return own(command)
+  // An uncordon can be the repair in front of another workflow.
+  const isOnlyFirst = command?.[1] === 'uncordon' && call?.type !== 'uncordonNodes'
+  if (command === undefined || (command[0] === 'noderoll' && retry === undefined && !isOnlyFirst)) return own(command)
   const say = (one: readonly string[]): string =>
     one[0] === 'noderoll' ? noderollCommand(one, noderoll ?? {}) : sayCommand(one)
   return [...[command, ...further].map(say), ...own(retry)]

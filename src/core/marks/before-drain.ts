@@ -4,9 +4,15 @@ import { BEFORE_MARK, type BeforeDrain } from '../model/before-drain.ts'
 import type { NodeChange, NodeRecord } from '../model/node.ts'
 
 /** `kubectl uncordon` leaves the mark behind. It then says nothing about this node, or about its next cordon. */
-export function beforeOf({ beforeDrain: mark, unschedulable, cordonedAt }: NodeRecord): BeforeDrain | undefined {
-  const isSameCordon = !mark?.isOnTrial && (!cordonedAt || (mark?.cordonedAt ?? cordonedAt) === cordonedAt)
-  return (unschedulable ? isSameCordon : mark?.isOnTrial) ? mark : undefined
+export function beforeOf({
+  beforeDrain: mark,
+  unschedulable,
+  cordonedAt,
+  bootId,
+}: NodeRecord): BeforeDrain | undefined {
+  // After a crash, a person may cordon the node. It has still not passed, and may get another reboot.
+  if (mark?.isOnTrial) return unschedulable ? { ...mark, bootId, isOnTrial: undefined } : mark
+  return unschedulable && (!cordonedAt || (mark?.cordonedAt ?? cordonedAt) === cordonedAt) ? mark : undefined
 }
 
 /** Writes the mark together with the cordon, or with its end. */

@@ -8,7 +8,7 @@ export interface BeforeDrain {
   /** Another one shows the reboot. */
   readonly bootId: string | null
   readonly offer: Offer
-  /** The workloads with a working pod on the node. Missing if no drain has seen the node. */
+  /** The workload of each working pod on the node. Missing if no drain has seen the node. */
   readonly served?: readonly WorkloadId[] | undefined
   /** Those whose pod did not work there. */
   readonly broken?: readonly WorkloadId[] | undefined

@@ -9,7 +9,6 @@ import type { NodeRecord } from '../model/node.ts'
 import { isUnavailable } from '../pools/budget.ts'
 import { bounded, sayNames } from '../text/lists.ts'
 import { inShell } from '../text/shell-word.ts'
-import { uncordoning } from './of-uncordon.ts'
 
 /** Returns the ways out if other nodes keep this batch from beginning. */
 export function preflightRemedies(batch: Batch, members: readonly Member[]): Remedy[] {
@@ -91,7 +90,9 @@ export function uncordon(nodes: readonly NodeRecord[]): Remedy[] {
     )
     .map(({ name }) => name)
   if (names.length === 0) return []
-  return [{ kind: 'repair', text: `let ${sayNames(names)} take pods`, ...uncordoning(names) }]
+  return [
+    { kind: 'repair', text: `let ${sayNames(names)} take pods`, command: ['kubectl', 'uncordon', ...bounded(names)] },
+  ]
 }
 
 export function skip(names: readonly string[]): Remedy {

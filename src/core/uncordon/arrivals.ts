@@ -3,7 +3,7 @@
 import type { BeforeDrain } from '../model/before-drain.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
-import { type PodRecord, podName, selectsLabels } from '../model/pods.ts'
+import { type PodRecord, podName } from '../model/pods.ts'
 import type { WorkloadPolicy } from '../model/spec.ts'
 import { isIgnored } from '../model/terms.ts'
 import { withoutKind } from '../model/workload-state.ts'
@@ -62,12 +62,14 @@ export function expectedPods(trial: Trial): PodRecord[] {
   const mustCome = (pod: PodRecord): boolean => {
     const [id, others] = [workloadOf(pod) ?? '', otherNodes.filter((one) => fits(pod, one))]
     const isNew = isCreatedSince(pod, before.offer.atMs ?? 0, nowMs)
-    const wasHere = isNew && (before.served?.includes(id) ?? others.length === 0)
-    return wasHere && !others.some((one) => one.unschedulable) && !pods.some((one) => workloadOf(one) === id)
+    const had = before.served?.filter((one) => one === id).length ?? Number(others.length === 0)
+    const has = pods.filter((one) => workloadOf(one) === id).length
+    // A taint or a lost label excuses nothing, because it may be the damage.
+    const belongs = before.served ? reachesVolumes(pod, node) : fits(pod, { ...node, taints: [] })
+    return isNew && has < had && belongs && !others.some((one) => one.unschedulable)
   }
-  return unplaced.filter(
-    (pod) => counts(pod, trial) && fits(pod, node) && (openSeconds < SCHEDULER_SECONDS || mustCome(pod)),
-  )
+  const mayCome = (pod: PodRecord): boolean => openSeconds < SCHEDULER_SECONDS && fits(pod, node)
+  return unplaced.filter((pod) => counts(pod, trial) && (mayCome(pod) || mustCome(pod)))
 }
 
 /**
@@ -104,9 +106,9 @@ function isEarly({ ageSeconds }: PodRecord, openSeconds: number): boolean {
 }
 
 function fits(pod: PodRecord, node: NodeRecord): boolean {
-  const labels = labelsOf(node)
-  const reachesVolumes = (pod.volumes ?? []).every(
-    ({ nodeTerms }) => nodeTerms.length === 0 || nodeTerms.some((term) => selectsLabels(term, labels)),
-  )
-  return reachesVolumes && selectsNode(pod, labels) && untolerated(pod, node.taints).length === 0
+  return reachesVolumes(pod, node) && selectsNode(pod, labelsOf(node)) && untolerated(pod, node.taints).length === 0
+}
+
+function reachesVolumes({ volumes = [] }: PodRecord, node: NodeRecord): boolean {
+  return volumes.every(({ nodeTerms }) => selectsNode({ nodeTerms, tolerations: [] }, labelsOf(node)))
 }

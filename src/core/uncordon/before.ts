@@ -10,7 +10,7 @@ import { isOfCondition } from '../offer/faults.ts'
 import { boundedOffer, offerOf, type Running } from '../offer/offer-of-node.ts'
 import { bounded } from '../text/lists.ts'
 import { isAtLeast, timingOf } from '../workloads/pod-health.ts'
-import { byWorkload, isDaemonSet, isFinished, partsOf } from '../workloads/workload.ts'
+import { byWorkload, isDaemonSet, isFinished, partsOf, workloadOf } from '../workloads/workload.ts'
 
 /** A node that is still cordoned has lost its pods, and may be broken. So it keeps what its first drain has seen. */
 export function beforeDrain(node: NodeRecord, running: Running, isMove: boolean): BeforeDrain {
@@ -20,7 +20,7 @@ export function beforeDrain(node: NodeRecord, running: Running, isMove: boolean)
   const { node: _, machine: __, ...offer } = offerOf(node, machineOfNode(node), running)
   const seen = {
     offer: boundedOffer(offer),
-    served: bounded(workloadsOf(pods.filter((pod) => !fails(pod))).filter((id) => !isDaemonSet(id))),
+    served: bounded(pods.flatMap((pod) => (!fails(pod) && workloadOf(pod)) || []).filter((id) => !isDaemonSet(id))),
     broken: bounded(workloadsOf(pods.filter(fails))),
   }
   return { ...(beforeOf(node) ?? seen), bootId: node.bootId, isMove: isMove || undefined }
@@ -40,7 +40,7 @@ export function sayUncompared({ served, offer }: BeforeDrain): string[] {
   if (served !== undefined) return []
   const taints = offer.taints.filter((taint) => !isOpenToPods({ taints: [taint] }))
   return [
-    'no drain has noted its devices, labels and DaemonSets, so noderoll could not compare them',
+    'noderoll does not know which devices, labels and DaemonSets it had, so it could not compare them',
     ...taints.map((taint) => `the taint ${taint} keeps pods away; if that belongs to the maintenance, remove it`),
   ]
 }

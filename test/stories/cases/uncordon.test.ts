@@ -130,6 +130,22 @@ describe('the wait for the node', () => {
     ])
   })
 
+  it('stops if a pod that has waited cannot return', async () => {
+    const app: App = { name: 'app', kind: 'StatefulSet', replicas: 2, pinnedTo: 'w-1' }
+    const filler: App = { name: 'filler', pinnedTo: 'w-1', tolerates: 'node.kubernetes.io/unschedulable' }
+    const life: LifeEvent[] = [{ what: 'create', app: 'filler', after: 'w-1 is empty', at: 45 }]
+    const steps = [
+      { do: 'drain', asked: { names: ['w-1'], acceptPending: true } } as const,
+      patch('w-1'),
+      uncordon('w-1'),
+    ]
+
+    expect(await uncordons({ apps: [app, filler], life, room: 3 }, steps)).toMatchObject([{ type: 'done' }])
+    expect(await uncordons({ apps: [app, filler], life, room: 2 }, steps)).toMatchObject([
+      { type: 'WorkloadsUnhealthy', said: saying('default/app-1 has no node') },
+    ])
+  })
+
   it('names a taint that it cannot compare', async () => {
     const steps = [kubectl('cordon', 'n-1'), uncordon('n-1')]
 
