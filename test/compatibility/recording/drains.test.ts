@@ -53,15 +53,16 @@ describeRollout('the scenes of drains and moves', { judgesItself: true }, (bed) 
       { name: 'main', image: 'registry.example/app:1', volumeMounts: [{ name: 'db', mountPath: '/db' }] },
     ]
     const volumes = [{ name: 'db', hostPath: { path: '/srv/db' } }]
-    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], startMs: 0, spec: { containers, volumes } })
+    const labels = { app: 'db' }
+    await bed.kube.api.ok('POST', '/apis/apps/v1/namespaces/default/daemonsets', {
+      metadata: { name: 'db' },
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers, volumes } } },
+    })
+    await waitUntil(async () => (await serving(bed.kube.api, 'db')).length === 4, { for: 'the pods of db' })
     await Promise.all([allowDrain(bed), allowTestPod(bed)])
     await record.startWorker()
 
-    await record.rollout(
-      'move-with-doubt',
-      { ...drainSpec(bed, MOVE), acceptDataLoss: { workloads: ['default/db'] } },
-      'Incomplete',
-    )
+    await record.rollout('move-with-doubt', drainSpec(bed, MOVE), 'Incomplete')
     await record.objects('doubted', /doubts.*noderoll.io\/left-files/)
 
     expect(await cordonedNodes(bed)).toEqual(['w-1', 'w-2'])

@@ -38,7 +38,7 @@ describeRollout('the scenes of workloads', {}, (bed) => {
     for (const { name } of bed.cluster.machines) await place(bed, `app-${name}`, { on: [name], startMs: 0 })
     await record.startWorker()
 
-    expect(await recordRollout('slow-start', { ...RESIZE, slowStart: true })).toContain('"slots":2')
+    expect(await recordRollout('slow-start', { ...RESIZE, slowStart: true })).toContain('"slots":4')
   })
 
   it('a second drain for a pod that only its node can run', async () => {

@@ -145,7 +145,8 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
       expect((await bed.node('w-1')).metadata.annotations).toMatchObject({ 'karpenter.sh/do-not-disrupt': 'true' })
 
       expect([(await shell.run('release')).code, await cordonedNodes(bed)]).toEqual([0, ['w-1', 'w-2']])
-      for (const node of ['w-1', 'w-2']) await patchNode(bed, node, { spec: { unschedulable: null } })
+      expect((await bed.node('w-1')).metadata.annotations).not.toHaveProperty(['karpenter.sh/do-not-disrupt'])
+      expect((await shell.run('uncordon -l pool=old')).code).toBe(0)
       await expectAsFound(bed, before)
     },
   )

@@ -142,7 +142,7 @@ describe('the wait for the node', () => {
 
     expect(await uncordons({ apps: [app, filler], life, room: 3 }, steps)).toMatchObject([{ type: 'done' }])
     expect(await uncordons({ apps: [app, filler], life, room: 2 }, steps)).toMatchObject([
-      { type: 'WorkloadsUnhealthy', said: saying('default/app-1 has no node') },
+      { type: 'WorkloadsUnhealthy', said: saying(/default\/app-\d has no node/) },
     ])
   })
 

@@ -28,13 +28,18 @@ export async function follow<Spec extends Partial<RolloutRequest>>(
   return merged(spec, fields) as Spec
 }
 
-async function noderoll(bed: RolloutBed, verb: string | undefined, [, id]: string[], spec: Partial<RolloutRequest>) {
+async function noderoll(bed: RolloutBed, verb: string | undefined, words: string[], spec: Partial<RolloutRequest>) {
   const { cluster, kubernetes, machines, etcd } = { ...bed.target(), ...spec }
   const target = { cluster, kubernetes, machines, etcd }
+  if (verb === 'uncordon') {
+    const drainNodes = { names: words.slice(0, -2) }
+    const request = { ...target, drainNodes, rebootWait: 0, verify: { testPod: false, settle: 0 } }
+    return void (await (await bed.startType('uncordonNodes', request)).result())
+  }
   if (verb !== 'accept' && verb !== 'release') throw new Error(`the tests cannot run noderoll ${verb}`)
   const started =
     verb === 'accept'
-      ? bed.startType('acceptFailure', { spec: target, id, by: 'ops', reason: 'as advised' })
+      ? bed.startType('acceptFailure', { spec: target, id: words[1], by: 'ops', reason: 'as advised' })
       : bed.startType('releaseCluster', target)
   await (await started).result()
 }
