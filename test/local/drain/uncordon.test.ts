@@ -6,6 +6,7 @@ import { cordon, expectAsFound, found, labelNodes, patchNode, stopMachine } from
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
 import { AT_ONCE, cordonedNodes, drainShell, nodesOf } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
+import { itBeforeRelease } from '../../support/run/variants.ts'
 import { waitUntil } from '../../support/wait.ts'
 
 const GUIDE = await readFile(new URL('../../../docs/recipes/drain-nodes.md', import.meta.url), 'utf8')
@@ -75,7 +76,7 @@ describeRollout('noderoll uncordon in an empty folder', {}, (bed) => {
     expect(stdout).toMatch(/w-1 is not checked, and is cordoned\.[\s\S]*noderoll uncordon w-1 --reboot-wait 0/)
   })
 
-  it('runs five times at once, after kubectl cordon', async () => {
+  itBeforeRelease('runs five times at once, after kubectl cordon', async () => {
     const names = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5']
     await bed.startCluster({ workers: 6 })
     const before = await found(bed)
