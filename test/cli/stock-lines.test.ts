@@ -28,6 +28,7 @@ const ANSWERS: readonly [words: string, answer: RegExp][] = [
   ['workflow result', /"outcome":\s*"cancelled"/],
   ['--type releaseCluster', /"state":\s*"Running"/],
   ['--type clusterStatus', /"lastError":\s*"cancelled by/],
+  ['--type uncordonNodes', /"isDone":\s*true/],
   ['search-attribute create', /added/],
   ['workflow list', /cluster-rollout\/prod-eu/],
 ]
