@@ -18,7 +18,7 @@ export const endTrial = defineStep<'endTrial'>(
   async ({ node: { node: name }, end }, step) => {
     if (end === 'passed') {
       const node = await changeFreeNode(step, name, withoutMarks)
-      if (node?.unschedulable === false) step.tell(node, normal('NoderollUncordoned', 'The node and its pods work'))
+      if (node?.unschedulable === false) step.tell(node, normal('NoderollGivenBack', 'The node and its pods work'))
       return node ? { isCordoned: node.unschedulable } : {}
     }
     await changeNode(step, name, (now) => {

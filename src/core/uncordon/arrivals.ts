@@ -1,5 +1,6 @@
 // The pods that must work before a node counts as back in service.
 
+import { beforeOf } from '../marks/before-drain.ts'
 import type { BeforeDrain } from '../model/before-drain.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
@@ -66,7 +67,8 @@ export function expectedPods(trial: Trial): PodRecord[] {
     const has = pods.filter((one) => workloadOf(one) === id).length
     // A taint or a lost label excuses nothing, because it may be the damage.
     const belongs = before.served ? reachesVolumes(pod, node) : fits(pod, { ...node, taints: [] })
-    return isNew && has < had && belongs && !others.some((one) => one.unschedulable)
+    // The pods of another drained node may have taken its room.
+    return isNew && has < had && belongs && !others.some((one) => one.unschedulable && beforeOf(one))
   }
   const mayCome = (pod: PodRecord): boolean => openSeconds < SCHEDULER_SECONDS && fits(pod, node)
   return unplaced.filter((pod) => counts(pod, trial) && (mayCome(pod) || mustCome(pod)))

@@ -146,6 +146,18 @@ describe('the wait for the node', () => {
     ])
   })
 
+  it('takes a cordon that no drain has set as no excuse for such a pod', async () => {
+    const app: App = { name: 'app', kind: 'StatefulSet', on: ['w-1', 'w-1'], onlyOn: ['w-1', 'w-2'] }
+    const filler: App = { name: 'filler', pinnedTo: 'w-1', tolerates: 'node.kubernetes.io/unschedulable' }
+    const life: LifeEvent[] = [{ what: 'create', app: 'filler', after: 'w-1 is empty', at: 45 }]
+    const first = { do: 'drain', asked: { names: ['w-1'], acceptPending: true }, pause: 5 } as const
+    const steps = [kubectl('cordon', 'w-2'), first, patch('w-1'), uncordon('w-1')]
+
+    expect(await uncordons({ apps: [app, filler], life, room: 2 }, steps)).toMatchObject([
+      { type: 'WorkloadsUnhealthy', said: saying(/default\/app-\d has no node/) },
+    ])
+  })
+
   it('names a taint that it cannot compare', async () => {
     const steps = [kubectl('cordon', 'n-1'), uncordon('n-1')]
 
