@@ -82,6 +82,8 @@ metadata:
 rules:
   # The plan checks whether the quota of a namespace allows the successor of a pod.
   - { apiGroups: [''], resources: [resourcequotas], verbs: [list] }
+  # The plan checks whether the other nodes can attach the disks of the pods.
+  - { apiGroups: [storage.k8s.io], resources: [csinodes], verbs: [list] }
   # Only the events of a pod tell a failed mount from a slow one.
   - { apiGroups: [''], resources: [events], verbs: [list] }
   # A move lists the CronJobs and Jobs, to find those that need the old nodes. It ends with a doubt if it cannot.

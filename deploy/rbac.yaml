@@ -51,6 +51,10 @@ rules:
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [list]
+  # They say how many disks a node can attach. Without this rule, noderoll assumes no limit.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [list]
   # A drain keeps a node in its load balancers while a Service needs it there.
   - apiGroups: ['']
     resources: [services]

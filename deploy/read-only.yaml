@@ -16,7 +16,7 @@ rules:
   - { apiGroups: [batch], resources: [cronjobs], verbs: [list] }
   - { apiGroups: [batch], resources: [jobs], verbs: [get, list] }
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
-  - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
+  - { apiGroups: [storage.k8s.io], resources: [csinodes, volumeattachments], verbs: [list] }
   - { nonResourceURLs: [/readyz, /readyz/etcd], verbs: [get] }
 ---
 apiVersion: v1

@@ -2,12 +2,12 @@ import type { Node } from '../kinds/node.ts'
 import { isFinished, type Pod } from '../kinds/pod.ts'
 import { controllerOf } from '../objects/api-object.ts'
 import { type LabelSelector, matchesSelector } from '../objects/label-selector.ts'
-import { thousandths, wholeUnits } from '../objects/quantity.ts'
+import { wholeUnits } from '../objects/quantity.ts'
+import { amountOf, requestsOf } from './pod-requests.ts'
 
 interface Use {
   readonly pods: Pod[]
-  cpuThousandths: number
-  memoryBytes: number
+  readonly requested: Map<string, number>
   /** Number of pods on the node for each owner. The keys are the UIDs of the owners. */
   readonly siblings: Map<string, number>
 }
@@ -68,20 +68,17 @@ export class NodeRoom {
    * capacity.
    */
   lackingFor(pod: Pod, { metadata, status: { allocatable = {} } }: Node): string | null {
-    const { pods, cpuThousandths, memoryBytes } = this.#use(metadata.name)
-    const wanted = requestsOf(pod)
+    const { pods, requested } = this.#use(metadata.name)
     if (pods.length + 1 > wholeUnits(allocatable.pods)) return 'Too many pods'
-    const cpu = wanted.cpuThousandths
-    if (cpu > 0 && cpuThousandths + cpu > thousandths(allocatable.cpu)) return 'Insufficient cpu'
-    const memory = wanted.memoryBytes
-    if (memory > 0 && memoryBytes + memory > wholeUnits(allocatable.memory)) return 'Insufficient memory'
+    for (const [name, amount] of requestsOf(pod.spec))
+      if (amount > 0 && (requested.get(name) ?? 0) + amount > amountOf(name, allocatable)) return `Insufficient ${name}`
     return null
   }
 
   #use(nodeName: string): Use {
     let use = this.#uses.get(nodeName)
     if (use === undefined) {
-      use = { pods: [], cpuThousandths: 0, memoryBytes: 0, siblings: new Map() }
+      use = { pods: [], requested: new Map(), siblings: new Map() }
       for (const pod of this.#podsOf(nodeName)) if (!isFinished(pod)) add(use, pod)
       this.#uses.set(nodeName, use)
     }
@@ -90,21 +87,9 @@ export class NodeRoom {
 }
 
 function add(use: Use, pod: Pod): void {
-  const { cpuThousandths, memoryBytes } = requestsOf(pod)
   use.pods.push(pod)
-  use.cpuThousandths += cpuThousandths
-  use.memoryBytes += memoryBytes
+  for (const [name, amount] of requestsOf(pod.spec)) use.requested.set(name, (use.requested.get(name) ?? 0) + amount)
   use.siblings.set(keeper(pod), (use.siblings.get(keeper(pod)) ?? 0) + 1)
-}
-
-function requestsOf({ spec }: Pod): { cpuThousandths: number; memoryBytes: number } {
-  let cpuThousandths = 0
-  let memoryBytes = 0
-  for (const { resources } of spec.containers) {
-    cpuThousandths += thousandths(resources?.requests?.cpu)
-    memoryBytes += wholeUnits(resources?.requests?.memory)
-  }
-  return { cpuThousandths, memoryBytes }
 }
 
 function keeper(pod: Pod): string {

@@ -1,5 +1,6 @@
 import { NODES, type Node } from '../kinds/node.ts'
 import { PODS, type Pod, withPodCondition } from '../kinds/pod.ts'
+import { CSI_NODES } from '../kinds/volume.ts'
 import { isTerminating } from '../objects/api-object.ts'
 import { bindPod } from '../objects/binding.ts'
 import type { ObjectIndex } from '../objects/object-index.ts'
@@ -8,7 +9,7 @@ import type { Controller } from './controller.ts'
 import { isWanted, preferenceFor, untolerated } from './node-fit.ts'
 import { NodeRoom } from './node-room.ts'
 import { spreadFilter } from './spread-fit.ts'
-import { reachesVolumes } from './volume-fit.ts'
+import { canAttachVolumes, reachesVolumes } from './volume-fit.ts'
 
 /** The only key for `reconcile`, because each call of `reconcile` places all pending pods. */
 const PENDING = 'pending'
@@ -29,7 +30,7 @@ export class Scheduler implements Controller {
   }
 
   keysOf({ resource, object, before, deleted }: Change): readonly string[] {
-    if (resource === NODES) return [PENDING]
+    if (resource === NODES || resource === CSI_NODES) return [PENDING]
     if (resource !== PODS) return []
     const isNew = before === null && (object as Pod).spec.nodeName === undefined
     // Run the scheduler after the deletion of a pod, because the deletion frees capacity for pending pods.
@@ -88,7 +89,10 @@ function judge(pod: Pod, node: Node, room: NodeRoom, store: Store): Verdict {
   if (!reachesVolumes(store, pod, node)) return not("node(s) didn't match PersistentVolume's node affinity")
   if (room.hasUnwantedPod(pod, node.metadata.name)) return not("node(s) didn't match pod anti-affinity rules")
   const lacking = room.lackingFor(pod, node)
-  return lacking === null ? { kind: 'fits', node } : not(lacking)
+  if (lacking !== null) return not(lacking)
+  if (!canAttachVolumes(store, pod, node, room.listOn(node.metadata.name)))
+    return not('node(s) exceed max volume count')
+  return { kind: 'fits', node }
 }
 
 /**

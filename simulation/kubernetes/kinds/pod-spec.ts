@@ -10,6 +10,8 @@ export interface PodSpec {
   readonly topologySpreadConstraints?: readonly SpreadConstraint[]
   readonly containers: readonly Container[]
   readonly initContainers?: readonly Container[]
+  readonly resources?: NonNullable<Container['resources']>
+  readonly overhead?: Readonly<Record<string, string>>
   readonly terminationGracePeriodSeconds?: number
   readonly schedulerName?: string
   readonly priority?: number
@@ -27,6 +29,7 @@ export interface Container {
   readonly name: string
   readonly image?: string
   readonly imagePullPolicy?: string
+  readonly restartPolicy?: string
   readonly resources?: {
     readonly requests?: Readonly<Record<string, string>>
     readonly limits?: Readonly<Record<string, string>>

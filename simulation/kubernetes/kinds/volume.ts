@@ -43,8 +43,18 @@ export const VOLUME_ATTACHMENTS = defineResource<VolumeAttachment>({
   },
 })
 
+/** Tests create these objects, because the simulated kubelets have no CSI drivers. */
+interface CsiNode extends ApiObject {
+  readonly spec: {
+    readonly drivers?: readonly { readonly name: string; readonly allocatable?: { readonly count?: number } }[] | null
+  }
+}
+
+export const CSI_NODES = defineResource<CsiNode>({ group: 'storage.k8s.io', kind: 'CSINode', namespaced: false })
+
 interface Volume extends ApiObject {
   readonly spec: {
+    readonly csi?: { readonly driver: string; readonly volumeHandle: string }
     readonly capacity?: { readonly storage?: string }
     readonly accessModes?: readonly string[]
     readonly nodeAffinity?: { readonly required?: { readonly nodeSelectorTerms: readonly NodeSelectorTerm[] } }

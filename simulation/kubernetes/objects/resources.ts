@@ -9,7 +9,7 @@ import { PODS } from '../kinds/pod.ts'
 import { PRIORITY_CLASSES } from '../kinds/priority-class.ts'
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, ROLE_BINDINGS, ROLES } from '../kinds/rbac.ts'
 import { SERVICES } from '../kinds/service.ts'
-import { CLAIMS, VOLUME_ATTACHMENTS, VOLUMES } from '../kinds/volume.ts'
+import { CLAIMS, CSI_NODES, VOLUME_ATTACHMENTS, VOLUMES } from '../kinds/volume.ts'
 import { DAEMON_SETS, DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS } from '../kinds/workload.ts'
 import { defineResource, type Resource, type Verb } from './resource.ts'
 
@@ -26,7 +26,7 @@ const never = (group: string, kind: string, namespaced: boolean, plural = `${kin
 export const RESOURCES: readonly Resource[] = [
   ...[NAMESPACES, NODES, PODS, CONFIG_MAPS, EVENTS, SERVICES],
   ...[DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, JOBS],
-  ...[BUDGETS, LEASES, PRIORITY_CLASSES, CLAIMS, VOLUMES, VOLUME_ATTACHMENTS],
+  ...[BUDGETS, LEASES, PRIORITY_CLASSES, CLAIMS, VOLUMES, VOLUME_ATTACHMENTS, CSI_NODES],
   ...[CLUSTER_ROLES, CLUSTER_ROLE_BINDINGS, ROLES, ROLE_BINDINGS],
   never('', 'ReplicationController', true),
   never('', 'ResourceQuota', true),

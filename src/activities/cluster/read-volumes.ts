@@ -2,6 +2,7 @@ import { withListedDevices, withVolumes } from '../../core/drain/ties.ts'
 import type { VolumeRecord } from '../../core/drain/volumes.ts'
 import { type Finding, warning } from '../../core/findings/finding.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
+import { hasDevices } from '../../core/model/resources.ts'
 import { unlessForbidden } from '../../ports/errors.ts'
 import type { Step } from '../run/define-step.ts'
 
@@ -25,8 +26,8 @@ export function volumeReader({ connections, attempt }: Step): VolumeReader {
   return {
     unchecked,
     addTo: async (given) => {
-      const hasDevices = given.some(({ extendedResources }) => extendedResources !== undefined)
-      const pods = hasDevices ? withListedDevices(given, await connections.cluster.recentNodes(attempt.signal)) : given
+      const needsNodes = given.some(({ requests }) => hasDevices(requests))
+      const pods = needsNodes ? withListedDevices(given, await connections.cluster.recentNodes(attempt.signal)) : given
       if (pods.every(({ claims }) => claims.length === 0)) return pods
       volumes ??= await unlessForbidden(connections.cluster.volumes(attempt.signal), () => {
         unchecked.push(UNCHECKED)

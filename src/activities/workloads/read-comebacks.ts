@@ -42,7 +42,9 @@ export async function drainTrials(
     const rough = comebacksOf(leaving, { ...facts, budgets: [] })
     const openZones = new Set(facts.free.rooms.filter(({ node }) => !node.unschedulable).map(zoneOf))
     const closesZone = nodes.some((node) => drained.includes(node.name) && !openZones.has(zoneOf({ node })))
-    // The volumes cost a list of the whole cluster.
-    return rough.unsure.length === 0 && !closesZone ? rough : readComebacks(reader, await volumes.addTo(leaving), facts)
+    // The volumes cost a list of the whole cluster. The disks of several nodes may be too many for the others.
+    const sharesDisks = drained.length > 1 && leaving.some(({ claims }) => claims.length > 0)
+    const isClear = rough.unsure.length === 0 && !closesZone && !sharesDisks
+    return isClear ? rough : readComebacks(reader, await volumes.addTo(leaving), facts)
   }
 }

@@ -1,5 +1,6 @@
 import type { Member } from '../model/member.ts'
-import type { PodRecord, Resources } from '../model/pods.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { allocatableOf, type Resources } from '../model/resources.ts'
 import { takesRoom } from '../workloads/pod-lookup.ts'
 import { allocatableAfter, type Resize, sumOf } from './resize.ts'
 
@@ -20,7 +21,7 @@ export function poolCapacities(
   const after = new Map(resizes.map(({ node, from, to }) => [node.name, allocatableAfter(node, from, to)]))
   return [...new Set(resizes.map(({ pool }) => pool))].map((pool) => {
     const nodes = members.flatMap((member) => (member.pool === pool && member.node) || [])
-    const before = new Map(nodes.map((node) => [node.name, node.allocatable ?? node]))
+    const before = new Map(nodes.map((node) => [node.name, allocatableOf(node)]))
     const own = pods.filter((pod) => before.has(pod.nodeName ?? '') && takesRoom(pod))
     return {
       pool,

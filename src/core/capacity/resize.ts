@@ -1,8 +1,8 @@
 import type { Size } from '../model/machine.ts'
 import type { NodeRecord } from '../model/node.ts'
-import type { Resources } from '../model/pods.ts'
+import { type Allocatable, allocatableOf, type Resources } from '../model/resources.ts'
 
-export const RESOURCES: readonly (keyof Resources)[] = ['cpu', 'memoryMiB']
+export const RESOURCES: readonly (keyof Size)[] = ['cpu', 'memoryMiB']
 
 export interface NamedSize extends Size {
   readonly offering: string
@@ -31,19 +31,19 @@ export function withFallbacks(resizes: readonly Resize[]): Resize[][] {
 }
 
 /** Estimates what pods can request afterwards. The node keeps its share of the machine, and the kubelet its reserve. */
-export function allocatableAfter(node: NodeRecord, from: Size, to: Size): Size {
+export function allocatableAfter(node: NodeRecord, from: Size, to: Size): Size & Allocatable {
   // During a change, the machine has its new size before the node reports it.
   const before = node.marks.attempt?.before
-  const after = (resource: keyof Resources): number | null => {
-    const [size, capacity, allocatable] = [to[resource], node[resource], (node.allocatable ?? node)[resource]]
+  const after = (resource: keyof Size): number | null => {
+    const [size, capacity, allocatable] = [to[resource], node[resource], allocatableOf(node)[resource]]
     if (size === null || capacity === null || allocatable === null) return size
     const share = (before?.node?.[resource] ?? capacity) / ((before?.machine ?? from)[resource] ?? capacity)
     return Math.max(0, size * Math.min(1, share) - (capacity - allocatable))
   }
-  return { cpu: after('cpu'), memoryMiB: after('memoryMiB') }
+  return { ...node.allocatable, cpu: after('cpu'), memoryMiB: after('memoryMiB') }
 }
 
 export function sumOf(sizes: readonly Size[]): Resources {
-  const sum = (resource: keyof Resources): number => sizes.reduce((all, one) => all + (one[resource] ?? 0), 0)
+  const sum = (resource: keyof Size): number => sizes.reduce((all, one) => all + (one[resource] ?? 0), 0)
   return { cpu: Number(sum('cpu').toFixed(3)), memoryMiB: Math.round(sum('memoryMiB')) }
 }

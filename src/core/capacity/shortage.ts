@@ -2,6 +2,7 @@ import { expectedFailure, type Finding, failingAt, warning, withRemedies } from 
 import { type Remedy, risky } from '../findings/remedy.ts'
 import type { NodeRecord } from '../model/node.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
+import { allocatableOf } from '../model/resources.ts'
 import { namesTheNode } from '../offer/placement.ts'
 import { counted, sayNames } from '../text/lists.ts'
 import type { Pausable } from '../time/pausable.ts'
@@ -107,7 +108,7 @@ function furtherNodes({ nodes, pods }: CapacityFacts, resizes: readonly Resize[]
   const after = new Map(resizes.map(({ node, from, to }) => [node.name, allocatableAfter(node, from, to)]))
   return nodes.map((node) => {
     const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => !namesTheNode(key, node)))
-    const allocatable = after.get(node.name) ?? node.allocatable ?? node
+    const allocatable = after.get(node.name) ?? allocatableOf(node)
     const further: NodeRecord = { ...node, name: '', labels, allocatable }
     return roomOn(further, podsOn.get(node.name) ?? [])
   })

@@ -1,5 +1,5 @@
-import type { PodRecord, Resources } from '../model/pods.ts'
-import { freeDevices, less, mayFit, ROUNDING, type Room, requestsOf } from '../workloads/room.ts'
+import type { PodRecord } from '../model/pods.ts'
+import { freeFor, less, mayFit, ROUNDING, type Room, requestOf, requestsOf } from '../workloads/room.ts'
 import { candidatesAmong } from './candidates.ts'
 import { RESOURCES } from './resize.ts'
 
@@ -12,24 +12,47 @@ export function sureOfRoom(
   rooms: readonly Room[],
   roomsFor = candidatesAmong(rooms, ({ node }) => node),
 ): (pod: PodRecord) => boolean {
+  const ofSize = sureOf(RESOURCES, pods, roomsFor)
+  // Few pods compete for another resource, so each has a test of its own.
+  const tests = new Map<string, (pod: PodRecord) => boolean>(RESOURCES.map((name) => [name, () => true]))
+  const testOf = (name: string): ((pod: PodRecord) => boolean) =>
+    sureOf(
+      [name],
+      pods.filter(({ requests }) => name in requests),
+      roomsFor,
+    )
+  return (pod) => ofSize(pod) && Object.keys(pod.requests).every((name) => tests.getOrInsertComputed(name, testOf)(pod))
+}
+
+function sureOf(
+  names: readonly string[],
+  pods: readonly PodRecord[],
+  roomsFor: (pod: PodRecord) => readonly Room[],
+): (pod: PodRecord) => boolean {
   const all = requestsOf(pods)
-  const largestFirst = (resource: keyof Resources): PodRecord[] =>
-    [...pods].sort((a, b) => b.requests[resource] - a.requests[resource])
-  const bySize = { cpu: largestFirst('cpu'), memoryMiB: largestFirst('memoryMiB') }
+  const bySize = names.map((name) => ({
+    name,
+    order: pods.toSorted((a, b) => requestOf(b, name) - requestOf(a, name)),
+  }))
   return (pod) => {
-    if (mayLackDevice(pod, pods, roomsFor(pod))) return false
-    const own = requestsOf([pod])
-    const rivals = less(all, own)
-    const contested = RESOURCES.filter((resource) => pod.requests[resource] > 0 && rivals[resource] > ROUNDING)
+    const rivals = less(all, requestsOf([pod]))
+    const contested = bySize.filter(({ name }) => requestOf(pod, name) > 0 && (rivals[name] ?? 0) > ROUNDING)
     let [neededPods, neededShares] = [0, 0]
     let mayLackPlaces = false
     for (const room of roomsFor(pod)) {
       if (!mayFit(pod, room)) continue
-      const spare = less(room.free, own)
-      const shareOfPlaces = room.free.pods <= rivals.pods ? spare.pods / rivals.pods : Infinity
-      mayLackPlaces ||= shareOfPlaces < Infinity
-      neededPods += Math.min(room.free.pods, ...contested.map((one) => fewestAbove(spare[one], one, bySize[one], pod)))
-      neededShares += Math.min(shareOfPlaces, ...contested.map((one) => spare[one] / rivals[one]))
+      let [fewest, share] = [
+        room.free.pods,
+        room.free.pods <= rivals.pods ? (room.free.pods - 1) / rivals.pods : Infinity,
+      ]
+      mayLackPlaces ||= share < Infinity
+      for (const { name, order } of contested) {
+        const spare = freeFor(pod, name, room) - requestOf(pod, name)
+        fewest = Math.min(fewest, fewestAbove(spare, name, order, pod))
+        share = Math.min(share, spare / (rivals[name] ?? 0))
+      }
+      neededPods += fewest
+      neededShares += share
       // The rivals have one whole share of each resource.
       if (neededPods >= pods.length || neededShares >= contested.length + Number(mayLackPlaces)) return true
     }
@@ -37,25 +60,13 @@ export function sureOfRoom(
   }
 }
 
-function mayLackDevice(pod: PodRecord, pods: readonly PodRecord[], rooms: readonly Room[]): boolean {
-  return (pod.extendedResources ?? []).some((name) => {
-    const free = rooms.reduce((sum, room) => sum + (mayFit(pod, room) ? freeDevices(name, room) : 0), 0)
-    return free < pods.filter(({ extendedResources }) => extendedResources?.includes(name)).length
-  })
-}
-
 /** Returns how many of the other pods it takes to request more than this amount. */
-function fewestAbove(
-  amount: number,
-  resource: keyof Resources,
-  largestFirst: readonly PodRecord[],
-  own: PodRecord,
-): number {
+function fewestAbove(amount: number, name: string, largestFirst: readonly PodRecord[], own: PodRecord): number {
   let [count, sum] = [0, 0]
   for (const pod of largestFirst) {
     if (pod === own) continue
     count++
-    sum += pod.requests[resource]
+    sum += requestOf(pod, name)
     if (sum > amount + ROUNDING) return count
   }
   return Infinity

@@ -34,7 +34,7 @@ export function verifiedOffer(
   startupTaints: readonly string[] = [],
 ): VerifiedOffer | undefined {
   const resources = Object.entries(before.resources ?? {})
-    .map(([name, had]) => [name, Math.min(had, node.resources?.[name] ?? 0)] as const)
+    .map(([name, had]) => [name, Math.min(had, node.allocatable?.[name] ?? 0)] as const)
     .filter(([, amount]) => amount > 0)
   const running = staticPodsOf(pods.filter(isServing), node.name)
   const staticPods = (before.staticPods ?? []).filter((name) => running.includes(name))

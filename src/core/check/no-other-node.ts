@@ -1,8 +1,10 @@
+import { sayShort } from '../capacity/short-resources.ts'
 import type { Cause } from '../findings/finding.ts'
 import { ofRule } from '../forecast/no-node.ts'
 import { type PodRecord, podName } from '../model/pods.ts'
 import { capitalized } from '../text/sentences.ts'
-import { allowsNode, avoids, isAllowedOn, mayFit, roomOn, sayResources } from '../workloads/room.ts'
+import { roomNow } from '../workloads/pod-lookup.ts'
+import { allowsNode, avoids, isAllowedOn, mayFit, roomOn } from '../workloads/room.ts'
 import type { TwoDrains } from './two-drains.ts'
 
 /** Explains why the trial of the drains has left this pod without a node. */
@@ -33,6 +35,11 @@ export function whyNoOtherNode(
       reason: `the other nodes lack room, or the anti-affinity of pod ${podName(hostile)} keeps it from them`,
       remedy: 'Add a node, or relax that rule',
     }
-  const needs = [sayResources(pod.requests), ...(pod.extendedResources ?? [])].join(', and ')
-  return { reason: `the other nodes lack room for its requests (${needs})`, remedy: 'Add a node, or lower requests' }
+  const open = others.filter((node) => isAllowedOn(pod, node))
+  const short = sayShort(
+    pod,
+    open.map((node) => roomNow(node, lookup)),
+  )
+  const reason = `the other nodes lack room for its requests (${short || 'beside the other pods that move'})`
+  return { reason, remedy: 'Add a node, or lower requests' }
 }

@@ -2,6 +2,7 @@ import { candidatesAmong } from '../capacity/candidates.ts'
 import { isMarked } from '../model/marks.ts'
 import type { NodeRecord } from '../model/node.ts'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.ts'
+import { devicesIn, hasDevices, isDevice } from '../model/resources.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { belongsToNode, mayFit, roomOn } from '../workloads/room.ts'
 import { isFinished, workloadOf } from '../workloads/workload.ts'
@@ -13,24 +14,28 @@ import { hasItsTurn, type PodStanding } from './standing.ts'
 import type { VolumeRecord } from './volumes.ts'
 import { mayServeWebhook, mayStopFirst } from './way-to-move.ts'
 
-/** Adds their PersistentVolumes to the pods that have claims. */
+/** Adds their PersistentVolumes to the pods that have claims, and their disks to their requests. */
 export function withVolumes(pods: readonly PodRecord[], volumes: readonly VolumeRecord[]): PodRecord[] {
   const byClaim = new Map(volumes.flatMap((one) => (one.claim && !one.isReleased ? [[podName(one.claim), one]] : [])))
   return pods.map((pod) => {
     const { namespace, claims } = pod
     if (claims.length === 0) return pod
-    return { ...pod, volumes: claims.flatMap((name) => byClaim.get(podName({ namespace, name })) ?? []) }
+    const own = [...new Set(claims)].flatMap((name) => byClaim.get(podName({ namespace, name })) ?? [])
+    const names = own.flatMap(({ disks }) => disks?.resource ?? [])
+    const disks = Object.fromEntries(names.map((name) => [name, names.filter((one) => one === name).length]))
+    return { ...pod, volumes: own, requests: { ...pod.requests, ...disks } }
   })
 }
 
 /** A pod can run with a resource that no Node lists, such as one of a scheduler extender. That ties it to no node. */
 export function withListedDevices(pods: readonly PodRecord[], nodes: readonly NodeRecord[]): PodRecord[] {
-  const listed = new Set(nodes.flatMap(({ resources = {} }) => Object.keys(resources)))
-  return pods.map((pod) =>
-    pod.extendedResources === undefined || pod.nodeName === null
-      ? pod
-      : { ...pod, extendedResources: pod.extendedResources.filter((name) => listed.has(name)) },
-  )
+  const listed = new Set(nodes.flatMap(({ allocatable }) => Object.keys(devicesIn(allocatable))))
+  return pods.map((pod) => {
+    if (!hasDevices(pod.requests) || pod.nodeName === null) return pod
+    const { cpu, memoryMiB, ...others } = pod.requests
+    const kept = Object.entries(others).filter(([name]) => !isDevice(name) || listed.has(name))
+    return { ...pod, requests: { cpu, memoryMiB, ...Object.fromEntries(kept) } }
+  })
 }
 
 /** True if a drain can take this pod from a workload. */

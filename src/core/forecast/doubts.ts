@@ -28,14 +28,11 @@ export function* doubtsOf(
   lookup: PodLookup,
 ): Pausable<Map<string, Doubt>> {
   const isLone = isLoneInDomain(nodes, lookup)
-  // noderoll counts one device for each pod.
-  const miscounted = new Set(pods.flatMap(({ manyDevices }) => manyDevices ?? []))
   const doubts = new Map<string, Doubt>()
   for (const pod of pods) {
-    const spreads = pod.avoidsNearby !== undefined
-    const needsDevices = pod.hasDeviceClaim || pod.extendedResources?.some((name) => miscounted.has(name))
-    if (!(spreads || needsDevices) || !mayBeTied(pod) || drains.get(pod.nodeName ?? '')?.hasSpare) continue
-    if (needsDevices || isLone(pod)) doubts.set(pod.uid, needsDevices ? DEVICES : SPREAD)
+    const { avoidsNearby, hasDeviceClaim } = pod
+    if (!(avoidsNearby || hasDeviceClaim) || !mayBeTied(pod) || drains.get(pod.nodeName ?? '')?.hasSpare) continue
+    if (hasDeviceClaim || isLone(pod)) doubts.set(pod.uid, hasDeviceClaim ? DEVICES : SPREAD)
     yield
   }
   return doubts

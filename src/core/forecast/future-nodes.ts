@@ -6,6 +6,7 @@ import { parseSelector } from '../model/label-selector.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
 import type { LabelSelector } from '../model/pods.ts'
+import { allocatableOf, devicesIn } from '../model/resources.ts'
 import { namesTheNode } from '../offer/placement.ts'
 
 const OF_PLACE = /^(topology|failure-domain)\./
@@ -34,7 +35,7 @@ export function nodesDuring(
 function likeNewNode(target: NodeRecord, old: NodeRecord): NodeRecord {
   const place = ownLabels(old).filter(([key]) => OF_PLACE.test(key))
   const labels = Object.fromEntries([...ownLabels(target), ...place])
-  return future(target, `a new node for ${old.name}`, labels, { largestPod: target.allocatable ?? target })
+  return future(target, `a new node for ${old.name}`, labels, { largestPod: allocatableOf(target) })
 }
 
 /** The old node stands in for all that `--to` does not say. */
@@ -56,8 +57,9 @@ function future(
   labels: NodeRecord['labels'],
   limits: NonNullable<NodeRecord['future']>,
 ): NodeRecord {
-  const { allocatable: _, maxPods: __, ...unsized } = asWorking(model)
-  return { ...unsized, name, labels, cpu: null, memoryMiB: null, unschedulable: false, future: limits }
+  const allocatable = Object.fromEntries(Object.keys(devicesIn(model.allocatable)).map((device) => [device, Infinity]))
+  const unsized = { ...asWorking(model), cpu: null, memoryMiB: null, allocatable }
+  return { ...unsized, name, labels, unschedulable: false, future: limits }
 }
 
 function ownLabels(node: NodeRecord): [string, string][] {

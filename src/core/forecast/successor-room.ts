@@ -1,10 +1,10 @@
-import { type PodRecord, type Resources, selectsLabels } from '../model/pods.ts'
+import type { Size } from '../model/machine.ts'
+import { type PodRecord, selectsLabels } from '../model/pods.ts'
 import { isEnough, less, mayFit, type Room, requestsOf } from '../workloads/room.ts'
 
 /** What a ResourceQuota still allows in its namespace. An amount without a limit is infinite. */
-export interface QuotaRoom extends Resources {
+export interface QuotaRoom extends Record<keyof Size | 'pods', number> {
   readonly name: string
-  readonly pods: number
 }
 
 /** Returns why this pod keeps a second one from each node that would accept it. A spare is like the pod's node, but empty. */
@@ -32,6 +32,6 @@ export function whyOverQuota(
   others: readonly PodRecord[] = [],
 ): string | null {
   const isRival = ({ namespace, uid }: PodRecord): boolean => namespace === pod.namespace && uid !== pod.uid
-  const full = quotas.find((quota) => !isEnough(less(quota, requestsOf(others.filter(isRival))), pod))
+  const full = quotas.find(({ name: _, ...free }) => !isEnough(less(free, requestsOf(others.filter(isRival))), pod))
   return full === undefined ? null : `ResourceQuota ${pod.namespace}/${full.name} allows no second pod`
 }

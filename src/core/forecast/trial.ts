@@ -14,7 +14,7 @@ import type { WorkloadId } from '../model/workload-state.ts'
 import type { Pausable } from '../time/pausable.ts'
 import { isServing } from '../workloads/pod-health.ts'
 import { ListedPods, type PodLookup, roomNow, takesRoom } from '../workloads/pod-lookup.ts'
-import { avoids, isEnough, less, requestsOf } from '../workloads/room.ts'
+import { avoids, hasRoom, less, requestsOf } from '../workloads/room.ts'
 import { byWorkload } from '../workloads/workload.ts'
 import { type Doubt, doubtsOf } from './doubts.ts'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.ts'
@@ -76,8 +76,7 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
     })
     // An anti-affinity keeps a pod from nodes of any size.
     const isKeptApart = (pod: PodRecord): boolean =>
-      pod.avoids.length > 0 ||
-      others.some((room) => isEnough(room.free, pod) && room.pods().some((one) => avoids(one, pod)))
+      pod.avoids.length > 0 || others.some((room) => hasRoom(pod, room) && room.pods().some((one) => avoids(one, pod)))
     const crowded = found.unsure.filter((pod) => found.isScarce || !isKeptApart(pod))
     for (const { uid } of crowded) contested.add(uid)
     const staysForSure = (pod: PodRecord): boolean => {

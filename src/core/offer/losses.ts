@@ -86,7 +86,7 @@ export function withoutLosses(offer: Offer, losses: readonly Loss[]): Offer {
 
 function lostResources({ resources = {} }: Pick<Offer, 'resources'>, node: NodeRecord): Loss[] {
   return Object.entries(resources).flatMap(([name, had]): Loss[] => {
-    const has = node.resources?.[name] ?? 0
+    const has = node.allocatable?.[name] ?? 0
     if (has >= had || (has > 0 && had > MOST_DEVICES)) return []
     const why = `the node offers ${has} of ${name} instead of ${had}; check the driver and the device plugin`
     return [{ kind: 'resource', name, why }]
@@ -97,7 +97,7 @@ function lostResources({ resources = {} }: Pick<Offer, 'resources'>, node: NodeR
 export function resizeWarnings(before: Offer, { node, machine }: NodeNow, mayLose: readonly string[] = []): string[] {
   if (machine === null || forSize(before, machine) === before) return []
   return lostResources(before, node)
-    .filter(({ name }) => !node.resources?.[name] && !mayLose.includes(name))
+    .filter(({ name }) => !node.allocatable?.[name] && !mayLose.includes(name))
     .map(
       ({ name }) =>
         `a node offered no ${name} after its resize from ${before.offering} to ${machine.offering}. If the new size has this resource, check the driver and the device plugin. Otherwise, add ${name} to verify.mayLose (risk: each node can lose it, unnoticed)`,

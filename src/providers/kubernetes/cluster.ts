@@ -20,11 +20,12 @@ import { PodCache } from './pods/pod-cache.ts'
 import { podMoves } from './pods/pod-moves.ts'
 import { readPod, type WirePod } from './pods/pod-record.ts'
 import { trySuccessor } from './pods/try-successor.ts'
-import { CLAIM, readAttachment, readVolume } from './pods/volume-record.ts'
+import { CLAIM, readAttachment } from './pods/volume-record.ts'
 import { withRecentReads } from './recent-workloads.ts'
 import { serviceNames } from './service-names.ts'
 import { NO_TEST_PODS } from './test-pod/manifest.ts'
 import { kubernetesTestPods } from './test-pod/test-pods.ts'
+import { listVolumes } from './volumes.ts'
 import { kubernetesWorkloads } from './workloads.ts'
 
 const ANY = z.object({ metadata: METADATA })
@@ -120,10 +121,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     externalServices: (namespace, signal) => externalServices(api, namespace, signal),
     serviceNames: (signal) => serviceNames(api, signal),
     keepVolumeAttachments: (onChange) => attachments.open(onChange),
-    volumes: async (signal) => {
-      const call = { doing: 'list the persistent volumes', path: '/api/v1/persistentvolumes' }
-      return (await list(api, call, readVolume, signal)).items
-    },
+    volumes: (signal) => listVolumes(api, signal),
     deletedClaims: (claims, signal) => deletedClaims(api, claims, signal),
     volumeOfClaim: async (namespace, name, signal) => {
       const path = objectPath('/api/v1', 'persistentvolumeclaims', namespace, name)

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { EMPTY_RECORD } from '../../../src/core/model/record.ts'
 import type { AuditRecord } from '../../support/kubernetes/audit.ts'
 import { addNode, addPod, Bed, patchNow, patient, portError, rbacDocuments } from '../../support/kubernetes/bed.ts'
+import { networkVolume } from '../../support/operators/operator.ts'
 import { permitted } from '../../support/permitted.ts'
 import { waitUntil } from '../../support/wait.ts'
 
@@ -36,6 +37,7 @@ it('deploy/rbac.yaml grants exactly the permissions that noderoll uses', async (
   const { cluster, records } = await bed.open({})
   await addNode(bed.admin, 'w-1')
   await addPod(bed.admin, 'web', 'w-1')
+  await networkVolume(bed.admin, 'db')
   const start = await bed.controlPlane.audit.mark()
 
   await cluster.identity(patient())

@@ -26,6 +26,7 @@ const RESOURCES = [
   'v1/persistentvolumeclaims',
   'v1/persistentvolumes',
   'storage.k8s.io/v1/volumeattachments',
+  'storage.k8s.io/v1/csinodes',
 ]
 
 /** The resources whose controllers create pods. */

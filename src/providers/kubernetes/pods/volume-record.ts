@@ -22,7 +22,7 @@ const TEXT = z.string().nullish()
 const TERM = z.object({ matchExpressions: EXPRESSIONS, matchFields: EXPRESSIONS })
 const VOLUME = z.object({
   metadata: METADATA,
-  spec: z.object({
+  spec: z.looseObject({
     nodeAffinity: z.object({ required: z.object({ nodeSelectorTerms: z.array(TERM) }).nullish() }).nullish(),
     claimRef: z.object({ namespace: TEXT, name: TEXT }).nullish(),
     accessModes: z.array(z.string()).nullish(),
@@ -35,6 +35,15 @@ const VOLUME = z.object({
   status: z.object({ phase: TEXT }).nullish(),
 })
 
+/** The CSI drivers that have taken over the disks of Kubernetes' own plugins (k8s.io/csi-translation-lib). */
+const MIGRATED = Object.entries({
+  awsElasticBlockStore: 'ebs.csi.aws.com',
+  azureDisk: 'disk.csi.azure.com',
+  cinder: 'cinder.csi.openstack.org',
+  gcePersistentDisk: 'pd.csi.storage.gke.io',
+  vsphereVolume: 'csi.vsphere.vmware.com',
+})
+
 export function readVolume(item: unknown): VolumeRecord {
   const { metadata, spec, status } = understood(item, VOLUME, 'read the volumes')
   const terms = spec.nodeAffinity?.required?.nodeSelectorTerms ?? []
@@ -44,6 +53,7 @@ export function readVolume(item: unknown): VolumeRecord {
     return zone?.values?.filter((value) => value !== '') ?? []
   })
   const { claimRef } = spec
+  const driver = spec.csi?.driver ?? MIGRATED.find(([field]) => spec[field])?.[1]
   const claim = claimRef?.name ? { namespace: claimRef.namespace ?? 'default', name: claimRef.name } : null
   const isGivenUp = status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete'
   return {
@@ -54,7 +64,7 @@ export function readVolume(item: unknown): VolumeRecord {
     holdsData: (claim !== null || status?.phase === 'Bound') && !isGivenUp,
     ...(status?.phase === 'Released' && { isReleased: true }),
     ...(servesManyNodes(spec.accessModes ?? []) && { servesManyNodes: true }),
-    ...(spec.csi && { driver: spec.csi.driver }),
+    ...(driver && { driver }),
     isNodePath: Boolean(spec.local ?? spec.hostPath),
     path: asPath((spec.local ?? spec.hostPath)?.path ?? '') || undefined,
     nodeTerms: terms.map(({ matchExpressions, matchFields }) =>

@@ -92,9 +92,9 @@ it.each<[string, number[], number[], boolean]>([
 it.each([
   ['has a GPU', { 'nvidia.com/gpu': 1 }, false],
   ['has none', {}, true],
-])('whether a pod finds room after a rival that needs a GPU, on a node that %s', (_, resources, fits) => {
-  const rival = podOf([0, 3], { extendedResources: ['nvidia.com/gpu'] })
-  const room = roomOn(aNode('w-1', { ...sized([4, 4]), resources }), [])
+])('whether a pod finds room after a rival that needs a GPU, on a node that %s', (_, allocatable, fits) => {
+  const rival = podOf([0, 3], { requests: { ...sized([0, 3]), 'nvidia.com/gpu': 1 } })
+  const room = roomOn(aNode('w-1', { ...sized([4, 4]), allocatable }), [])
 
   expect(withoutPauses(fitsAfter([rival], podOf([0, 2]), [room]))).toBe(fits)
 })

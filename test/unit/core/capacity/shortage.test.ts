@@ -124,7 +124,7 @@ it('keeps room for an evicted pod that still waits for its node', () => {
 })
 
 it('estimates the same room before the change of a machine, and during it', () => {
-  const old = node('w-1', { memoryMiB: 15 * 1024, allocatable: size(14) })
+  const old = node('w-1', { memoryMiB: 15 * 1024, allocatable: { memoryMiB: 14 * 1024 } })
   const marks = someMarks({ attempt: anAttempt({ before: { taints: [], node: old, machine: size(16) } }) })
 
   expect(allocatableAfter(old, size(16), size(8)).memoryMiB).toBe(6.5 * 1024)

@@ -19,6 +19,7 @@ import { accepting, EARLIER, type Fields, GPU, nodes, open, type State, W1 } fro
 
 const PRESSURE = 'node.kubernetes.io/disk-pressure:NoSchedule'
 const gpus = (count: number) => ({ resources: { 'nvidia.com/gpu': count } })
+const withGpus = (count: number) => ({ allocatable: gpus(count).resources })
 const etcd = (fields: Partial<PodRecord> = {}): PodRecord =>
   aPod({ namespace: 'kube-system', name: 'etcd-w-1', mirror: true, controller: null, ...fields })
 const ETCD = { staticPods: ['kube-system/etcd'] }
@@ -26,15 +27,15 @@ const ETCD = { staticPods: ['kube-system/etcd'] }
 describe('what a verified node must keep', () => {
   it.each<[string, Partial<Offer>, Partial<NodeRecord>, PodRecord[], VerifiedOffer | undefined]>([
     ['nothing for an ordinary node', {}, { taints: ['team=a:NoSchedule'] }, [], undefined],
-    ['the GPUs of its smaller size', gpus(2), gpus(1), [], gpus(1)],
-    ['only the GPUs that it had before', gpus(1), gpus(2), [], gpus(1)],
+    ['the GPUs of its smaller size', gpus(2), withGpus(1), [], gpus(1)],
+    ['only the GPUs that it had before', gpus(1), withGpus(2), [], gpus(1)],
     ['no GPU that it was allowed to lose', gpus(1), {}, [], undefined],
-    ['its GPU and its static pod', { ...ETCD, ...gpus(1) }, gpus(1), [etcd()], { ...ETCD, ...gpus(1) }],
+    ['its GPU and its static pod', { ...ETCD, ...gpus(1) }, withGpus(1), [etcd()], { ...ETCD, ...gpus(1) }],
     ['no static pod that it was allowed to lose', ETCD, {}, [etcd({ ready: false })], undefined],
     [
       'its GPU, under the pressure that it had before',
       { ...gpus(1), taints: [PRESSURE] },
-      gpus(1),
+      withGpus(1),
       [],
       { ...gpus(1), taints: [PRESSURE] },
     ],

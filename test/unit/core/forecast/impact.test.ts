@@ -227,18 +227,18 @@ describe('the impact of a plan', () => {
     ['there are enough for all', 3, ['w-1', 'w-2'], false],
   ])('a pod that needs a device: %s', (_, devices, rivalsOn, isDown) => {
     const rivals = rivalsOn.map((nodeName) => ({ nodeName, controller: { ...WEB.controller, name: nodeName } }))
-    const pods = [WEB, ...rivals].map((pod) => ({ ...pod, extendedResources: ['example.com/usb'] }))
+    const pods = [WEB, ...rivals].map((pod) => ({ ...pod, requests: { cpu: 0, memoryMiB: 0, 'example.com/usb': 1 } }))
 
-    const lines = impactOf(pods, { resources: { 'example.com/usb': devices } })
+    const lines = impactOf(pods, { allocatable: { ...allocatable, 'example.com/usb': devices } })
 
     expect(/shop\/web \w+ be down until w-1 is back/.test(lines.join())).toBe(isDown)
   })
 
   it('ties no pod by a resource that no Node lists', () => {
-    const pods = [aPod({ extendedResources: ['example.com/gpu', 'example.com/gpu-memory'] })]
+    const pods = [aPod({ requests: { cpu: 0, memoryMiB: 0, 'example.com/gpu': 1, 'example.com/gpu-memory': 8 } })]
 
-    expect(withListedDevices(pods, [aNode('w-1', { resources: { 'example.com/gpu': 1 } })])).toMatchObject([
-      { extendedResources: ['example.com/gpu'] },
+    expect(withListedDevices(pods, [aNode('w-1', { allocatable: { 'example.com/gpu': 1 } })])).toEqual([
+      { ...pods[0], requests: { cpu: 0, memoryMiB: 0, 'example.com/gpu': 1 } },
     ])
   })
 

@@ -130,7 +130,11 @@ it.each<[string, Case, RegExp]>([
     { drain: MOVE, pods: [{ ...OF_JOB, ...only('pool=old') }] },
     /^refused.*job shop\/import.*selector/,
   ],
-  ['a missing device', { drain: MOVE, pods: [{ extendedResources: ['nvidia.com/gpu'] }] }, /^refused.*its devices/],
+  [
+    'a missing device',
+    { drain: MOVE, pods: [{ requests: { cpu: 0, memoryMiB: 0, 'nvidia.com/gpu': 1 } }] },
+    /^refused.*its devices/,
+  ],
 ])('names %s', (_, one, words) => {
   expect(findingsOf(one)).toEqual([expect.stringMatching(words)])
 })

@@ -31,7 +31,7 @@ const aWorkload = (more: Partial<Workload> = {}): Workload => ({
 
 const LABELS = { role: 'db', csi: 'yes', 'kubernetes.io/hostname': 'w-1', 'topology.kubernetes.io/zone': '1' }
 const { csi: _csi, ...OF_DB } = LABELS
-const OLD = aNode('w-1', { labels: { ...LABELS, unused: 'yes' }, resources: { [GPU]: 8, 'hugepages-2Mi': 2 ** 30 } })
+const OLD = aNode('w-1', { labels: { ...LABELS, unused: 'yes' }, allocatable: { [GPU]: 8, 'hugepages-2Mi': 2 ** 30 } })
 const CSI = podOf('DaemonSet', 'csi', selecting({ csi: 'yes' }))
 const vip = (node: string) => aPod({ name: `vip-${node}`, mirror: true })
 const PODS = [CSI, vip('w-1'), podOf('StatefulSet', 'db', selecting(OF_DB))]
@@ -44,9 +44,9 @@ function offered(node: NodeRecord, pods: readonly PodRecord[] = PODS): Offer {
 describe('the losses of a node', () => {
   it.each<[string, Partial<NodeRecord>, PodRecord[], string[]]>([
     ['nothing', {}, PODS, []],
-    ['one of its GPUs', { resources: { ...OLD.resources, [GPU]: 7 } }, PODS, [GPU]],
-    ['a few huge pages', { resources: { [GPU]: 8, 'hugepages-2Mi': 2 ** 29 } }, PODS, []],
-    ['all huge pages', { resources: { [GPU]: 8 } }, PODS, ['hugepages-2Mi']],
+    ['one of its GPUs', { allocatable: { ...OLD.allocatable, [GPU]: 7 } }, PODS, [GPU]],
+    ['a few huge pages', { allocatable: { [GPU]: 8, 'hugepages-2Mi': 2 ** 29 } }, PODS, []],
+    ['all huge pages', { allocatable: { [GPU]: 8 } }, PODS, ['hugepages-2Mi']],
     ['its pods', {}, [], ['shop/vip', 'shop/csi']],
     ['the readiness of a DaemonSet', {}, [vip('w-1'), { ...CSI, ready: false }], ['shop/csi']],
     ['its labels', { labels: {} }, PODS, ['role']],
@@ -65,7 +65,7 @@ describe('the losses of a node', () => {
     ['4cpu-8gib', 'large', []],
   ])('CKS-18 without its GPUs and labels after a resize from %s to %s', (from, offering, names) => {
     const before = { ...offered(OLD), offering: from }
-    const node = { ...OLD, labels: {}, resources: { 'hugepages-2Mi': 2 ** 29 } }
+    const node = { ...OLD, labels: {}, allocatable: { 'hugepages-2Mi': 2 ** 29 } }
     const now = { node, machine: aMachine('w-1', { offering }), pods: PODS }
 
     expect(lossesOf(before, now).map(({ name }) => name)).toEqual(names)
@@ -117,11 +117,11 @@ describe('the offer with which a node is compared after its change', () => {
   })
 
   it('is, for a group, what its nodes share, even if one has lost its GPUs', () => {
-    const nodes = [OLD, { ...OLD, name: 'w-2', resources: {} }, { ...OLD, name: 'w-3', labels: { csi: 'yes' } }]
+    const nodes = [OLD, { ...OLD, name: 'w-2', allocatable: {} }, { ...OLD, name: 'w-3', labels: { csi: 'yes' } }]
     const sample = nodes.map((node, index) => offered(node, index === 0 ? PODS : [CSI]))
 
     expect(offerOfGroup(nodes, sample)).toMatchObject({
-      resources: OLD.resources,
+      resources: OLD.allocatable,
       staticPods: [],
       daemonSets: [{ name: 'csi' }],
       labels: [{ key: 'csi' }],

@@ -61,16 +61,16 @@ describe('a pod on a machine to delete', () => {
       { kind: 'offerings', has: 'small', wants: ['large'] },
     ],
     ['the name of its node', selecting({ [HOST]: 'w-1' }), old({}), true],
-    ['a GPU that the new node has', NEEDS_GPU, fresh({ resources: { [GPU]: 1 } }), false],
+    ['a GPU that the new node has', NEEDS_GPU, fresh({ allocatable: { [GPU]: 1 } }), false],
     ['a GPU that the new node lacks', NEEDS_GPU, fresh({}), true],
     [
       'a device from DRA, which no Node lists',
-      { ...NEEDS_GPU, extendedResources: ['example.com/dra'] },
+      { ...NEEDS_GPU, requests: { cpu: 0, memoryMiB: 0, 'example.com/dra': 1 } },
       fresh({}),
       false,
     ],
   ])('B53 that needs %s', (_, needs, other, isStranded, difference = IMAGE) => {
-    const leaving = instance('w-1', { labels: OWN, resources: { [GPU]: 1 } }, [difference])
+    const leaving = instance('w-1', { labels: OWN, allocatable: { [GPU]: 1 } }, [difference])
 
     const find = strandedPods({ members: [leaving, other].flat(), outsiders: [] }, { drain: DRAIN_POLICY })
 
