@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { readDeletedClaims } from '../activities/data/deleted-claims.ts'
 import { moveObstacles } from '../activities/drain/move-obstacles.ts'
 import { existingDaemonSets } from '../activities/plan/daemon-sets.ts'
-import { tryEvictions, trySuccessors } from '../activities/plan/dry-runs.ts'
+import { admitTemplates, tryEvictions, trySuccessors } from '../activities/plan/dry-runs.ts'
 import type { Reading } from '../activities/run/reading.ts'
 import { withLastRuns } from '../activities/workloads/read-last-runs.ts'
 import { READS_AT_ONCE } from '../activities/workloads/workload-reader.ts'
@@ -14,7 +14,7 @@ import { nextDrain } from '../core/check/next-drain.ts'
 import type { CheckReport } from '../core/check/report.ts'
 import { coversNamespace } from '../core/check/scope.ts'
 import { type TwoDrains, tryBothDrains } from '../core/check/two-drains.ts'
-import { matches } from '../core/cluster/drain-roles.ts'
+import { matches, rolesIn } from '../core/cluster/drain-roles.ts'
 import { asReturned, withListedDevices, withVolumes } from '../core/drain/ties.ts'
 import { endsWith } from '../core/forecast/deleted-claims.ts'
 import { nodesDuring } from '../core/forecast/future-nodes.ts'
@@ -22,6 +22,7 @@ import { withHiddenRules } from '../core/forecast/hidden-rules.ts'
 import { holdsDiskOfVm } from '../core/forecast/impact.ts'
 import { isEvicted, SAME_SIZE } from '../core/forecast/impact-facts.ts'
 import { mayKeepPods } from '../core/forecast/kept-pods.ts'
+import { whyStarting } from '../core/forecast/starting-nodes.ts'
 import { movableWorkloads } from '../core/forecast/surges.ts'
 import type { PodRecord } from '../core/model/pods.ts'
 import { type Count, countOf } from '../core/workloads/count.ts'
@@ -43,7 +44,7 @@ import { type Asked, drainOf, emptyNamespaces, selectedNodes } from './selected-
 const DRY_RUN_SECONDS = 60
 
 export async function readForecast(api: KubernetesApi, asked: Asked, signal: Deadline): Promise<CheckReport> {
-  const [rights, selection, { to }] = [new Rights(), drainOf(asked), asked]
+  const [rights, given, { to }] = [new Rights(), drainOf(asked), asked]
   const cluster = rights.guard(kubernetesCluster(api))
   const reading: Reading = { connections: { cluster }, attempt: { signal } }
   const [known, listed, budgets, found] = await Promise.all([
@@ -66,6 +67,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const pods = withHiddenRules(withVolumes(withListedDevices(runs, nodes), volumes), nodes, workloads)
 
   const [byName, lookup] = [new Map(nodes.map((node) => [node.name, node])), new ListedPods(pods)]
+  const selection = { ...given, starting: whyStarting(rolesIn(nodes, given), lookup, DEFAULT_POLICY, Date.now()) }
   const wanted =
     (await selectedNodes(api, asked.context, selection, known && [...byName.keys()], signal)) ??
     known?.flatMap((node) => (isReserved(node, lookup) ? [] : node.name)) ??
@@ -110,7 +112,8 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   for (; !tried.done; tried = trying.next()) await nextTurn()
   const chosen = names.flatMap((name) => byName.get(name) ?? [])
   const counts = await readCounts(reading, tried.value, refused, rights)
-  const templates = to === undefined ? [] : await cluster.podTemplates(signal)
+  const read = to === undefined ? [] : await cluster.podTemplates(signal)
+  const templates = read && asked.isDryRun ? await admitTemplates(reading, read, DRY_RUN_SECONDS) : read
   if (templates === null) rights.denied.add('cronjobs')
   const now = { ...all, nodes }
   const reads = { templates: templates ?? [], volumes }

@@ -94,7 +94,7 @@ async function check(named: readonly string[], flags: CheckFlags): Promise<void>
   const answers = strict ? [report.isBlocked, report.move?.wouldFail] : []
   if (answers.includes(true)) process.exitCode = EXIT.predictedFailure
   else if (answers.includes(null)) {
-    output.note('noderoll: --strict fails, because a missing permission can hide a block')
+    output.note('noderoll: --strict fails, because a missing permission or a starting node can hide a block')
     process.exitCode = EXIT.refused
   }
 }

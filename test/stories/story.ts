@@ -173,6 +173,8 @@ export interface App {
   readonly isWebhook?: true
   /** Each of its pods takes the whole room of a node. */
   readonly fillsNode?: true
+  /** Each pod needs one of the story's `gpus`. */
+  readonly usesGpu?: true
   /** As in Vault: each pod that starts during a rollout is sealed for so long, although it is Ready. */
   readonly sealedFor?: number
   readonly isCritical?: true | undefined

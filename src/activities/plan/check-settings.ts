@@ -16,7 +16,7 @@ import { checkAccess } from './check-access.ts'
 import { mustDoNoHarm } from './check-harm.ts'
 import { runChecks } from './checks.ts'
 import { mustHaveRightsOfDrain } from './drain-in-plan.ts'
-import { readForecast } from './read-plan.ts'
+import { forecastAfterStart, readForecast } from './read-plan.ts'
 
 /**
  * Throws `ClusterBusy` if another rollout holds the Lease (CKS-23). Throws `SettingsRefused` if noderoll cannot apply
@@ -37,7 +37,12 @@ export const checkSettings = defineStep<'checkSettings'>(
     const facts = await untilJoined(step, spec, found)
     const verdict = await settingsVerdict(step, facts, spec)
     refuseIfAny(await runChecks({ start: { step, spec, facts, verdict } }))
-    if (isDrain && hasLease && spec.rollout) refuseIfAny(firstOfEachReason((await readForecast(step, spec)).harms))
+    if (isDrain && hasLease && spec.rollout) {
+      const { harms, isEarly } = await readForecast(step, spec)
+      refuseIfAny(firstOfEachReason(harms))
+      // A cancel cannot end this step, so a later one waits.
+      if (isEarly) return { checksHarmLater: true }
+    }
     // With the Lease, this rollout has already passed the next checks.
     if (hasLease || isDrain) return {}
     const access = await checkAccess({ step, spec, facts, lease }, 'required')
@@ -46,5 +51,15 @@ export const checkSettings = defineStep<'checkSettings'>(
     if (mustRepairFirst(facts)) return { checksHarmLater: true }
     if (spec.rollout) await mustDoNoHarm({ step, spec: withStoredLosses(spec, facts), facts, verdict })
     return {}
+  },
+)
+
+/** For a rollout that has first repaired its earlier attempts, or a move to starting nodes. Throws `SettingsRefused`. */
+export const checkHarm = defineStep<'checkHarm'>(
+  { does: 'go on with', refusedAs: 'SettingsRefused' },
+  async ({ spec }, step) => {
+    if (spec.job?.drain) return refuseIfAny(firstOfEachReason((await forecastAfterStart(step, spec)).harms))
+    const facts = await readFacts(step, spec.pools, 'recent', 'now', 'all')
+    await mustDoNoHarm({ step, spec, facts, verdict: await settingsVerdict(step, facts, spec) })
   },
 )

@@ -14,6 +14,7 @@ import {
 } from '../../core/findings/finding.ts'
 import { nodesDuring } from '../../core/forecast/future-nodes.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.ts'
+import { startingFindings, whyStarting } from '../../core/forecast/starting-nodes.ts'
 import { hasNoMachines, isMove } from '../../core/model/node-drain.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import type { RolloutSpec } from '../../core/model/spec.ts'
@@ -23,10 +24,10 @@ import { belongsToNode } from '../../core/workloads/room.ts'
 import { workloadPolicy } from '../../core/workloads/workload.ts'
 import { drainRightsRefusals } from '../../ports/drain-rights.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
-import { readMove } from '../cluster/read-move.ts'
 import type { Step } from '../run/define-step.ts'
 import type { PlanPods } from '../workloads/plan-pods.ts'
 import type { PlanInput } from './check-input.ts'
+import { readMove } from './read-move.ts'
 
 /** Throws `NotAllowed`, and names all missing rights. */
 export async function mustHaveRightsOfDrain({ world, holder, target, connections, attempt }: Step): Promise<void> {
@@ -35,6 +36,14 @@ export async function mustHaveRightsOfDrain({ world, holder, target, connections
   const missing = await drainRightsRefusals(connections, target.kubernetes.namespace, attempt.signal, asker)
   const refusals = missing.map(sayFinding)
   if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
+}
+
+/** Says which new nodes of a move are still starting. */
+export async function readStarting(step: Step, spec: RolloutSpec, { members }: ClusterFacts): Promise<string[]> {
+  const roles = rolesOf(members)
+  if (roles.sources.length === 0 || roles.targets.length === 0) return []
+  const pods = await step.connections.cluster.allPods('recent', step.attempt.signal)
+  return whyStarting(roles, pods, workloadPolicy(spec), Date.now())
 }
 
 /** Returns what the forecast may assume: the selected nodes take no pod, and the pods that stay there keep running. */
@@ -75,5 +84,6 @@ export async function nodesOfDrain({ step, spec, facts, workloads }: PlanInput):
 
 async function moveFindings(step: Step, spec: RolloutSpec, facts: ClusterFacts, after: PodLookup): Promise<Finding[]> {
   const move = await readMove(step, facts, spec.job?.drain ?? {}, workloadPolicy(spec), spec.drain)
-  return [...deschedulerFindings(move.templates ?? []), ...knownDoubts({ ...move, after }).doubts.map(doubtInPlan)]
+  const doubts = knownDoubts({ ...move, after }).doubts.map(doubtInPlan)
+  return [...deschedulerFindings(move.templates ?? []), ...startingFindings(move.drain), ...doubts]
 }

@@ -17,6 +17,8 @@ export interface Forecast {
   readonly harms: readonly Finding[]
   /** The workloads of a drain with a pod that no other node can run. */
   readonly tied: readonly WorkloadId[]
+  /** True if new nodes are still starting, so `harms` can lack some. */
+  readonly isEarly: boolean
 }
 
 interface Kept {

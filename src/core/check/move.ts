@@ -12,6 +12,7 @@ import type { ImpactFacts } from '../forecast/impact-facts.ts'
 import { SAME_SIZE } from '../forecast/impact-facts.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../forecast/move-doubts.ts'
 import { homelessRefusals, thirdPool } from '../forecast/other-places.ts'
+import { startingFindings } from '../forecast/starting-nodes.ts'
 import { tryDrains } from '../forecast/trial.ts'
 import { selectionRefusals } from '../goals/drain.ts'
 import type { NodeDrain } from '../model/node-drain.ts'
@@ -39,6 +40,7 @@ export function beforeCordon(drain: NodeDrain, facts: ImpactFacts): { findings: 
     ...selectionRefusals(drain, roles.sources, roles.targets),
     ...claims.map((one) => claimVerdict(one, undefined)),
     ...homelessRefusals(during, trial),
+    ...startingFindings(drain),
     ...thirdPool(during),
     // For a plain drain, the findings of its nodes show the other refusals.
     ...(drain.to === undefined ? quorumRefusals(during.nodes, [...drains.keys()], drain) : endlessHarms(during, trial)),
@@ -69,7 +71,7 @@ export function forecastMove(
     ...doubts.map((one) => ({ ...as('doubt')(doubtInPlan(one)), summary: one.why })),
     ...first.filter((one) => !isRefusal(one)).map(as('note')),
   ]
-  const isUnknown = CAN_HIDE_FAILURE.some((one) => denied.has(one))
+  const isUnknown = Boolean(drain.starting?.length) || CAN_HIDE_FAILURE.some((one) => denied.has(one))
   return {
     to: drain.to,
     newNodes: roles.targets.map(({ name }) => name),

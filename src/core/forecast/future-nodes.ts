@@ -13,7 +13,7 @@ const OF_PLACE = /^(topology|failure-domain)\./
 /** Platforms and installers put the name of a pool into several labels. */
 const OF_POOL = /pool|group/i
 
-/** Closes the `sources`, and adds the nodes that an autoscaler may add. */
+/** Closes the `sources`, and adds the nodes that an autoscaler may add, or that the starting ones may become. */
 export function nodesDuring(
   drain: NodeDrain,
   nodes: readonly NodeRecord[],
@@ -21,6 +21,7 @@ export function nodesDuring(
 ): NodeRecord[] {
   const old = new Set(sources)
   const closed = nodes.map((node) => (old.has(node) ? { ...node, unschedulable: true } : node))
+  if (drain.starting?.length) return [...closed, ...sources.map((node) => likeOldNode(node, drain))]
   if (drain.withoutRoom !== 'autoscaler') return closed
   const [largest] = nodes.filter(matches(drain.to)).sort((a, b) => (b.memoryMiB ?? 0) - (a.memoryMiB ?? 0))
   // One NodePool of Karpenter has nodes of many kinds, so those that exist do not show what it can add.

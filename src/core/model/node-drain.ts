@@ -22,6 +22,8 @@ export interface NodeDrain {
   readonly testPod?: TestPodSettings | undefined
   /** No missing member of these workloads counts, and no doubt. Each is `namespace/name`, in which `*` stands for any text. */
   readonly ignore?: readonly string[] | undefined
+  /** Only in a forecast: why new nodes cannot be judged yet. */
+  readonly starting?: readonly string[] | undefined
 }
 
 /** What the open change of a drain knows. */

@@ -1,5 +1,5 @@
 // To renew the screen: npx vitest run test/local/check/move --update
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { checkText } from '../../../src/cli/output/check-text.ts'
 import { type CheckOptions, checkCluster } from '../../../src/client/index.ts'
 import { CommandBed } from '../../support/rollout/command.ts'
@@ -52,12 +52,6 @@ it.each<[string, Case, RegExp, Case]>([
     { nodes, apps: web({ spec: { nodeName: Object.keys(nodes)[0] } }) },
     /^refusal podStranded: .*web .* the nodeName in its pod template/,
     { nodes, apps: web() },
-  ],
-  [
-    'a taint',
-    { nodes: withNew({ taint: 'arm' }), apps: web() },
-    /^refusal podStranded: .* the taint arm/,
-    { nodes: withNew({ taint: 'arm' }), apps: web({ spec: { tolerations: [{ key: 'arm', operator: 'Exists' }] } }) },
   ],
   [
     'the zone of a volume',
@@ -131,6 +125,22 @@ it.each<[string, Case, RegExp, Case]>([
   expect(text).not.toMatch(/its node is back|Nothing to do/)
   expect(twin).toMatchObject({ move: { wouldFail: false, findings: [] }, nextDrain: { needsFix: false } })
   expect(checkText(twin, false, [])).toMatch(/^prod: if the pods of 2 nodes move to pool=new, no drain is blocked/)
+})
+
+it('does not know the end of a move to tainted nodes, until they are ten minutes old', async () => {
+  const tainted = { nodes: withNew({ taint: 'arm' }), apps: web() }
+  const kubeconfig = await fixedCluster(tainted)
+  const early = await checkCluster({ kubeconfig, ...MOVE })
+  const twin = await check({ ...tainted, apps: web({ spec: { tolerations: [{ key: 'arm', operator: 'Exists' }] } }) })
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 601_000, shouldAdvanceTime: true })
+  onTestFinished(() => void vi.useRealTimers())
+  const late = await checkCluster({ kubeconfig, ...MOVE })
+
+  const reason = expect.stringContaining('the taint arm')
+  expect(early).toMatchObject({ move: { wouldFail: null, findings: [{ code: 'newNodesStarting', reason }] } })
+  expect(checkText(early, false, [])).toMatch(/it is unknown.*older than --ready-timeout/s)
+  expect(twin.move).toMatchObject({ wouldFail: false, findings: [] })
+  expect(late.move).toMatchObject({ wouldFail: true, findings: [{ code: 'podStranded', reason }, {}] })
 })
 
 it('says what it cannot know about a new pool that is still empty', async () => {

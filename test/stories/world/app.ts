@@ -12,6 +12,7 @@ import { ZONE } from './machine.ts'
 import type { World } from './world.ts'
 
 const ONE_PLACE = { requests: { cpu: '1' } }
+const ONE_GPU = { 'nvidia.com/gpu': '1' }
 const HOST = 'kubernetes.io/hostname'
 const UPDATE_MS = 200
 
@@ -180,7 +181,8 @@ export class RunningApp {
   async #podSpec(): Promise<object> {
     const { name, pinnedTo, pool, isCritical, copies, hostPath, fillsNode } = this.given
     const places = fillsNode ? { requests: { cpu: String(this.#world.room) } } : ONE_PLACE
-    const resources = this.kind === 'DaemonSet' ? {} : places
+    const devices = this.given.usesGpu && { requests: { ...places.requests, ...ONE_GPU }, limits: ONE_GPU }
+    const resources = this.kind === 'DaemonSet' ? {} : { ...places, ...devices }
     const source = copies ? { emptyDir: {} } : hostPath && { hostPath: { path: hostPath } }
     const volumes = source ? [{ name: 'data', ...source }] : await this.#claims()
     const mounted = this.given.folders && mountedBy(this.given, volumes)

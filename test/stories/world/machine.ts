@@ -32,6 +32,8 @@ export interface Joining {
   readonly zone?: number | undefined
   /** The key of a taint with the effect NoSchedule. */
   readonly taint?: string | undefined
+  /** How many seconds after the join it is Ready, an agent removes `taint`, and a plugin offers its GPUs. */
+  readonly startUp?: { readonly ready?: number; readonly taint?: number; readonly gpus?: number } | undefined
 }
 
 /** A VM with its Node. The change gives it more memory, and pods request only CPUs. */
@@ -63,9 +65,11 @@ export class Machine {
   #isCordoned = false
   #silentAt = 0
   #ofAgent: object[] = []
+  #hasDevicePlugin: boolean
 
   constructor(world: World, name: string, offering = 'small', id = name, joining?: Joining) {
     this.joining = joining
+    this.#hasDevicePlugin = joining?.startUp?.gpus === undefined
     this.#world = world
     this.name = name
     this.id = id
@@ -74,7 +78,7 @@ export class Machine {
     this.bootedSize = offering
     this.restartSeconds = world.story.machineSeconds ?? MACHINE_SECONDS
     this.#writeNode(joining ? 'False' : 'True')
-    if (joining) later(() => this.isUp && this.#writeNode('True'), JOIN_SECONDS * 1000)
+    if (joining) this.#startUp(joining)
     world.store.subscribe(({ resource, object }) => {
       if (resource !== NODES || object.metadata.name !== name) return
       const wasCordoned = this.#isCordoned
@@ -191,6 +195,23 @@ export class Machine {
     return (this.restartSeconds * 1000 - BOOT_MS) / 2
   }
 
+  #startUp({ taint, startUp = {} }: Joining): void {
+    const { store } = this.#world
+    const after = (time: number | undefined, act: () => void): void => {
+      if (time !== undefined) later(() => this.isUp && act(), time * 1000)
+    }
+    after(startUp.ready ?? JOIN_SECONDS, () => this.#writeNode('True'))
+    after(startUp.gpus, () => {
+      this.#hasDevicePlugin = true
+      this.#writeNode('True')
+    })
+    after(startUp.taint, () => {
+      const node = store.find(NODES, '', this.name) as Node
+      const taints = node.spec.taints?.filter(({ key }) => key !== taint) ?? []
+      store.put(NODES, { ...node, spec: { ...node.spec, taints } })
+    })
+  }
+
   #boot(): void {
     this.isUp = true
     this.isChanged = this.offering !== this.firstSize
@@ -208,7 +229,8 @@ export class Machine {
     const role = this.isControl ? CONTROL : { pool: this.pool }
     const nodeTaints = this.joining?.taint ? [{ key: this.joining.taint, effect: 'NoSchedule' }] : []
     const machine = { ...facts, nodeLabels: { ...role, ...zone }, nodeTaints }
-    const devices = story.gpus ? { 'nvidia.com/gpu': faults.hits(this, 'no gpu') ? 0 : story.gpus } : {}
+    const devices =
+      story.gpus && this.#hasDevicePlugin ? { 'nvidia.com/gpu': faults.hits(this, 'no gpu') ? 0 : story.gpus } : {}
     const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: this.rootDiskGiB, pods: 110, devices }
     const report = {
       ...kubelet,
