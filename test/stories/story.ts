@@ -175,6 +175,8 @@ export interface App {
   readonly fillsNode?: true
   /** Each pod needs one of the story's `gpus`. */
   readonly usesGpu?: true
+  /** The limits of its container. They are also its requests. */
+  readonly limits?: Readonly<Record<string, string>>
   /** As in Vault: each pod that starts during a rollout is sealed for so long, although it is Ready. */
   readonly sealedFor?: number
   readonly isCritical?: true | undefined

@@ -71,7 +71,8 @@ function tidyField(key: string, value: unknown): unknown {
   }
   if (WHOLE_SECONDS.has(key) && typeof value === 'string') return wholeSeconds(value)
   if (VERBATIM.has(key)) return isJsonObject(value) ? withoutNulls(value) : value
-  if (QUANTITIES.has(key) && isJsonObject(value)) return quantities(value)
+  // The `allocatable.count` of a CSINode is a plain number.
+  if (QUANTITIES.has(key) && isJsonObject(value) && !('count' in value)) return quantities(value)
   return tidyValue(value)
 }
 

@@ -371,14 +371,14 @@ describe('no false all-clear', () => {
           twin: { on: ['a'], container: { resources: { requests: { 'example.com/usb': '1' } } } },
         },
       },
-      ['singleReplica bad a yes/maybe', 'singleReplica twin a yes/no', 'podWithoutNode bad a maybe/maybe'],
+      ['noOtherNode bad a yes/yes', 'singleReplica twin a yes/no'],
     ],
   ])('%s', async (_, cluster, findings) => {
     expect(linesOf(await check(cluster, ['a']))).toEqual(findings)
   })
 
   it.each([
-    ['1', ['replicasGather bad c maybe/no']],
+    ['1', ['replicasGather bad c maybe/maybe']],
     ['2', []],
   ])('gathers pods with two devices each, unless the third node has enough: it has %s', async (count, findings) => {
     const nodes = { a: { offers: { [GPU]: count } }, b: { offers: { [GPU]: '2' } }, c: { offers: { [GPU]: '4' } } }
@@ -387,6 +387,23 @@ describe('no false all-clear', () => {
     const lines = linesOf(await check({ nodes, apps: { bad } }))
 
     expect(lines.filter((line) => !line.startsWith('podWithoutNode'))).toEqual(findings)
+  })
+
+  it.each([
+    [1, [], [/lack room for its requests \(disks of disk.example.com: needs 1, at most 0 free\)/]],
+    [2, [], []],
+    [1, ['csinodes'], []],
+  ])('counts the disks of a node that attaches %i, without the rights for %j', async (disks, without, reasons) => {
+    const claimOf = (volumeHandle: string) => ({ volume: { csi: { driver: 'disk.example.com', volumeHandle } } })
+    const { findings } = await check({
+      nodes: { a: { disks: 2 }, b: { disks } },
+      apps: { db: { on: ['a'], mounts: { '/data': 'db' } }, files: { on: ['b'], mounts: { '/data': 'files' } } },
+      claims: { db: claimOf('db'), files: claimOf('files') },
+      without,
+    })
+
+    const found = findings.filter(({ code, subject }) => code === 'noOtherNode' && subject.endsWith('/db'))
+    expect(found.map(({ reason }) => reason)).toEqual(reasons.map((words) => expect.stringMatching(words)))
   })
 
   it('names the pod whose anti-affinity leaves no node', async () => {

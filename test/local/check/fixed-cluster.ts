@@ -13,6 +13,8 @@ const RUNNING = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True'
 const PENDING = { phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }] }
 
 export interface FixedNode {
+  /** How many volumes of the driver `disk.example.com` it can attach. */
+  readonly disks?: number
   readonly labels?: Readonly<Record<string, string>>
   readonly annotations?: Readonly<Record<string, string>>
   readonly offers?: Readonly<Record<string, string>>
@@ -107,6 +109,8 @@ async function addNode(api: KubeApi, name: string, node: FixedNode): Promise<voi
   const metadata = { annotations, labels: { [HOST]: name, 'kubernetes.io/os': 'linux', ...labels } }
   const conditions = [{ type: 'Ready', status: ready ?? 'True' }]
   await create(api, '/api/v1/nodes', name, { metadata }, { capacity, allocatable: capacity, conditions })
+  const drivers = [{ name: 'disk.example.com', nodeID: name, allocatable: { count: node.disks } }]
+  if (node.disks) await api.ok('POST', '/apis/storage.k8s.io/v1/csinodes', { metadata: { name }, spec: { drivers } })
   const taints = taint ? [{ key: taint, effect: 'NoSchedule' }] : null
   await api.ok('PATCH', `/api/v1/nodes/${name}`, { spec: { taints, unschedulable: isCordoned } })
 }

@@ -192,6 +192,11 @@ export function hasTaint(node: KubeObject, key: string): boolean {
 }
 
 export function conditionOf(object: KubeObject, type: string) {
-  const conditions = (object.status?.conditions ?? []) as { type: string; status: string; reason?: string }[]
+  const conditions = (object.status?.conditions ?? []) as {
+    type: string
+    status: string
+    reason?: string
+    message?: string
+  }[]
   return conditions.find((condition) => condition.type === type)
 }

@@ -109,6 +109,43 @@ onBoth('the scheduler', (cluster) => {
     expect(nodesOf(await untilPods('a place', bound))).toEqual(['n-2'])
   })
 
+  it.each([
+    ['ephemeral-storage', '10Gi', '6Gi'],
+    ['example.com/gpu', '3', '2'],
+    ['hugepages-2Mi', '6Mi', '4Mi'],
+  ])('gives a node no more pods than its %s allows, with their limits and sidecars', async (name, offered, wanted) => {
+    const capacity = { cpu: '4', memory: '8Gi', pods: '110', [name]: offered }
+    await cluster().addNode('n-1', { capacity })
+    const asking = { ...CONTAINER, resources: { limits: { cpu: '1', [name]: wanted } } }
+    await add('a', { containers: [asking] })
+    await untilPods('a place', bound)
+    await add('b', { initContainers: [{ ...asking, name: 'sidecar', restartPolicy: 'Always' }] })
+
+    expect(conditionOf(await untilPending('b'), 'PodScheduled')?.message).toContain(`Insufficient ${name}`)
+  })
+
+  it('attaches no more disks than the CSINode allows, and counts a shared one once', async () => {
+    const drivers = [{ name: 'disk.example.com', nodeID: 'n-1', allocatable: { count: 1 } }]
+    await cluster().ok('POST', '/apis/storage.k8s.io/v1/csinodes', { metadata: { name: 'n-1' }, spec: { drivers } })
+    await cluster().addNode('n-1')
+    for (const name of ['one', 'two']) {
+      const csi = { driver: 'disk.example.com', volumeHandle: name }
+      await cluster().ok('POST', '/api/v1/persistentvolumes', aVolume(name, { csi, claimRef: null }))
+      const resources = { requests: { storage: '1Gi' } }
+      await cluster().ok('POST', PODS.replace(/pods$/, 'persistentvolumeclaims'), {
+        metadata: { name },
+        spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'fast', volumeName: name, resources },
+      })
+    }
+    const using = (claimName: string) => ({ volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] })
+    for (const name of ['a', 'b']) await add(name, using('one'))
+    await untilPods('two places', (list) => count(list, 2))
+    await add('c', using('two'))
+
+    const whyPending = async () => conditionOf(await untilPending('c'), 'PodScheduled')?.message
+    await expect.poll(whyPending, { timeout: 20_000 }).toContain('exceed max volume count')
+  })
+
   it('respects preferred node affinity', async () => {
     for (const name of ['n-1', 'n-2', 'n-3']) await cluster().addNode(name)
     await untilKnown('n-3')

@@ -181,7 +181,8 @@ export class RunningApp {
   async #podSpec(): Promise<object> {
     const { name, pinnedTo, pool, isCritical, copies, hostPath, fillsNode } = this.given
     const places = fillsNode ? { requests: { cpu: String(this.#world.room) } } : ONE_PLACE
-    const devices = this.given.usesGpu && { requests: { ...places.requests, ...ONE_GPU }, limits: ONE_GPU }
+    const limits = this.given.usesGpu ? ONE_GPU : this.given.limits
+    const devices = limits && { requests: { ...places.requests, ...limits }, limits }
     const resources = this.kind === 'DaemonSet' ? {} : { ...places, ...devices }
     const source = copies ? { emptyDir: {} } : hostPath && { hostPath: { path: hostPath } }
     const volumes = source ? [{ name: 'data', ...source }] : await this.#claims()

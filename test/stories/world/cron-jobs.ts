@@ -14,6 +14,8 @@ export interface CronJob {
   readonly name: string
   readonly pool?: string
   readonly image?: string
+  /** Its template has no requests. */
+  readonly limits?: Readonly<Record<string, string>>
   /** The time between two runs. Default: it does not run within the story. */
   readonly every?: number
   /** Each run with this number, or a multiple, fails on any node. */
@@ -27,10 +29,14 @@ export function isOfJob({ metadata }: ApiObject): boolean {
 /** Each pod goes soon after its end, as with `ttlSecondsAfterFinished`. So only a watch can see how it has fared. */
 export async function runCronJob(
   world: World,
-  { name, pool, image = name, every, failsEvery }: CronJob,
+  { name, pool, image = name, limits, every, failsEvery }: CronJob,
 ): Promise<void> {
   const { api, store, faults } = world
-  const spec = { containers: [{ name, image }], nodeSelector: pool && { pool }, restartPolicy: 'Never' }
+  const spec = {
+    containers: [{ name, image, resources: limits && { limits } }],
+    nodeSelector: pool && { pool },
+    restartPolicy: 'Never',
+  }
   await api.call('POST', `${PATH}/cronjobs`, {
     metadata: { name },
     spec: { jobTemplate: { spec: { template: { spec } } } },

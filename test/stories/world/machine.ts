@@ -1,5 +1,6 @@
 import { newNode } from '../../../simulation/kubelets/node-object.ts'
 import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.ts'
+import { CSI_NODES } from '../../../simulation/kubernetes/kinds/volume.ts'
 import { later, seconds, sleep } from '../virtual/clock.ts'
 import { randomUUID } from '../virtual/node-modules.ts'
 import { timestamp } from './kubelets.ts'
@@ -32,6 +33,8 @@ export interface Joining {
   readonly zone?: number | undefined
   /** The key of a taint with the effect NoSchedule. */
   readonly taint?: string | undefined
+  /** Default: the story's `gpus`, a root disk of 64 GiB, and no limit for attached disks. */
+  readonly has?: { readonly gpus?: number; readonly rootDiskGiB?: number; readonly disks?: number } | undefined
   /** How many seconds after the join it is Ready, an agent removes `taint`, and a plugin offers its GPUs. */
   readonly startUp?: { readonly ready?: number; readonly taint?: number; readonly gpus?: number } | undefined
 }
@@ -77,7 +80,12 @@ export class Machine {
     this.offering = offering
     this.bootedSize = offering
     this.restartSeconds = world.story.machineSeconds ?? MACHINE_SECONDS
+    this.rootDiskGiB = joining?.has?.rootDiskGiB ?? this.rootDiskGiB
     this.#writeNode(joining ? 'False' : 'True')
+    if (joining?.has?.disks !== undefined) {
+      const drivers = [{ name: 'driver.longhorn.io', nodeID: name, allocatable: { count: joining.has.disks } }]
+      world.registry.create(CSI_NODES, '', { metadata: { name }, spec: { drivers } })
+    }
     if (joining) this.#startUp(joining)
     world.store.subscribe(({ resource, object }) => {
       if (resource !== NODES || object.metadata.name !== name) return
@@ -229,8 +237,8 @@ export class Machine {
     const role = this.isControl ? CONTROL : { pool: this.pool }
     const nodeTaints = this.joining?.taint ? [{ key: this.joining.taint, effect: 'NoSchedule' }] : []
     const machine = { ...facts, nodeLabels: { ...role, ...zone }, nodeTaints }
-    const devices =
-      story.gpus && this.#hasDevicePlugin ? { 'nvidia.com/gpu': faults.hits(this, 'no gpu') ? 0 : story.gpus } : {}
+    const gpus = this.joining?.has?.gpus ?? story.gpus
+    const devices = gpus && this.#hasDevicePlugin ? { 'nvidia.com/gpu': faults.hits(this, 'no gpu') ? 0 : gpus } : {}
     const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: this.rootDiskGiB, pods: 110, devices }
     const report = {
       ...kubelet,
