@@ -88,6 +88,8 @@ rules:
   - { apiGroups: [''], resources: [events], verbs: [list] }
   # A move lists the CronJobs and Jobs, to find those that need the old nodes. It ends with a doubt if it cannot.
   - { apiGroups: [batch], resources: [cronjobs], verbs: [list] }
+  # The RuntimeClass of such a job can select the old nodes. Without this rule, a job that names one is a doubt.
+  - { apiGroups: [node.k8s.io], resources: [runtimeclasses], verbs: [list] }
   # A drain waits for a Job that has no retry left. Without this rule, it waits for each Job.
   - { apiGroups: [batch], resources: [jobs], verbs: [get, list] }
 ---

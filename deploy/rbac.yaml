@@ -35,6 +35,10 @@ rules:
   - apiGroups: [batch]
     resources: [cronjobs, jobs]
     verbs: [list]
+  # The RuntimeClass of such a job can select the old nodes, too.
+  - apiGroups: [node.k8s.io]
+    resources: [runtimeclasses]
+    verbs: [list]
   # A drain waits for a Job that has no retry left. Without this rule, it waits for each Job.
   - apiGroups: [batch]
     resources: [jobs]

@@ -15,6 +15,7 @@ rules:
   - { apiGroups: [apps], resources: [replicasets], verbs: [get] }
   - { apiGroups: [batch], resources: [cronjobs], verbs: [list] }
   - { apiGroups: [batch], resources: [jobs], verbs: [get, list] }
+  - { apiGroups: [node.k8s.io], resources: [runtimeclasses], verbs: [list] }
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
   - { apiGroups: [storage.k8s.io], resources: [csinodes, volumeattachments], verbs: [list] }
   - { nonResourceURLs: [/readyz, /readyz/etcd], verbs: [get] }

@@ -101,6 +101,8 @@ export interface Cluster extends Workloads, PodMoves {
   tryEviction(pod: PodRecord, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of the pod that its ReplicaSet or StatefulSet would create after an eviction. */
   trySuccessor(pod: PodRecord, signal: Deadline): Promise<Denial | 'admitted' | 'unknown'>
+  /** A dry run of the pod of a template. Returns that pod with what admission adds, or null if it is not admitted. */
+  admittedPod(pod: PodRecord, signal: Deadline): Promise<PodRecord | null>
   /** Deletes this pod, even if a PodDisruptionBudget protects it. `tryOnly` means a dry run. */
   deletePod(
     ...call: [pod: Permit, tryOnly: false, Deadline] | [pod: PodRecord, tryOnly: true, Deadline]

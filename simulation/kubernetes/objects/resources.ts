@@ -31,6 +31,7 @@ export const RESOURCES: readonly Resource[] = [
   never('', 'ReplicationController', true),
   never('', 'ResourceQuota', true),
   never('batch', 'CronJob', true),
+  never('node.k8s.io', 'RuntimeClass', false, 'runtimeclasses'),
   never('admissionregistration.k8s.io', 'ValidatingWebhookConfiguration', false),
   never('admissionregistration.k8s.io', 'MutatingWebhookConfiguration', false),
   never('admissionregistration.k8s.io', 'ValidatingAdmissionPolicy', false, 'validatingadmissionpolicies'),

@@ -1,5 +1,6 @@
 import { EVICT, type Permission } from '../../core/access/permissions.ts'
 import type { Denial } from '../../core/forecast/impact-facts.ts'
+import type { PodTemplate } from '../../core/model/pod-template.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import type { WorkloadId } from '../../core/model/workload-state.ts'
 import { isServing } from '../../core/workloads/pod-health.ts'
@@ -26,6 +27,25 @@ export function trySuccessors(step: Reading, evicted: readonly PodRecord[], seco
   return tryEach(step, workloads, CREATE_PODS, seconds, (pod) =>
     step.connections.cluster.trySuccessor(pod, step.attempt.signal),
   )
+}
+
+/** Asks admission about each template whose pods do not show what it adds. */
+export async function admitTemplates(
+  step: Reading,
+  templates: readonly PodTemplate[],
+  seconds: number,
+): Promise<PodTemplate[]> {
+  const due = templates.filter(({ admission }) => admission !== 'shown')
+  const admitted = new Map<PodRecord, PodRecord | null>()
+  const workloads = due.map(({ id, pod }): [WorkloadId, PodRecord[]] => [id, [pod]])
+  await tryEach(step, workloads, CREATE_PODS, seconds, async (pod) => {
+    admitted.set(pod, await step.connections.cluster.admittedPod(pod, step.attempt.signal))
+    return 'admitted'
+  })
+  return templates.map((one) => {
+    const pod = admitted.get(one.pod)
+    return pod ? { ...one, pod, admission: 'dryRun' } : one
+  })
 }
 
 /** Finds the webhooks that refuse an eviction. The forecast explains the budgets. */

@@ -9,4 +9,10 @@ export interface PodTemplate {
   readonly images: readonly string[]
   /** The pod that it would create next. */
   readonly pod: PodRecord
+  /**
+   * How noderoll knows what admission adds to that pod. `shown`: all pods of the workload come from this template, or
+   * it names its node. `assumed`: `pod` has only what its RuntimeClass adds.
+   * `unknown`: noderoll may not read that class.
+   */
+  readonly admission: 'shown' | 'dryRun' | 'assumed' | 'unknown'
 }

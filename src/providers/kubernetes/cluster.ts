@@ -19,7 +19,7 @@ import { deletePod, evict } from './pods/eviction.ts'
 import { PodCache } from './pods/pod-cache.ts'
 import { podMoves } from './pods/pod-moves.ts'
 import { readPod, type WirePod } from './pods/pod-record.ts'
-import { trySuccessor } from './pods/try-successor.ts'
+import { admittedPod, trySuccessor } from './pods/try-successor.ts'
 import { CLAIM, readAttachment } from './pods/volume-record.ts'
 import { withRecentReads } from './recent-workloads.ts'
 import { serviceNames } from './service-names.ts'
@@ -115,6 +115,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     ...podMoves(api, pods.recordOf),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     tryEviction: (pod, signal) => evict(api, pod, null, signal, 'dryRun'),
+    admittedPod: (pod, signal) => admittedPod(api, pod, signal),
     trySuccessor: (pod, signal) => trySuccessor(api, pod, signal),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
     budgets: (namespace, signal) => listBudgets(api, namespace, signal),

@@ -34,8 +34,13 @@ const OF_JOB = {
   runsToEnd: true,
   controller: { apiVersion: 'batch/v1', kind: 'Job', name: 'backup-29000000' },
 } as const
-const cronJob = ({ isActive = true, images = [], ...pod }: Partial<PodRecord & PodTemplate> = {}): PodTemplate => ({
-  ...{ id: 'CronJob shop/backup', isActive, images },
+const cronJob = ({
+  isActive = true,
+  images = [],
+  admission = 'dryRun',
+  ...pod
+}: Partial<PodRecord & PodTemplate> = {}): PodTemplate => ({
+  ...{ id: 'CronJob shop/backup', isActive, images, admission },
   pod: aPod({ ...OF_JOB, nodeName: null, ...pod }),
 })
 const idle = (pod: Partial<PodRecord>): PodTemplate => ({
@@ -46,8 +51,8 @@ const idle = (pod: Partial<PodRecord>): PodTemplate => ({
 })
 const FOR_NEW = { nodeTerms: [{ matchLabels: { pool: 'new' }, matchExpressions: [] }] }
 const PENDING = { nodeName: null, ready: false, phase: 'Pending', whyNotReady: 'Unschedulable' } as const
-const GPU = { extendedResources: ['nvidia.com/gpu'] }
-const WITH_GPU = { resources: { 'nvidia.com/gpu': 1 } }
+const GPU = { requests: { cpu: 0, memoryMiB: 0, 'nvidia.com/gpu': 1 } }
+const WITH_GPU = { allocatable: { 'nvidia.com/gpu': 1 } }
 const HOST_FILES = { hostPaths: ['/mnt/disks/ssd0'] }
 const TOLERATES_ALL = { tolerations: [{ key: '', operator: 'Exists', value: '', effect: '' }] }
 const teamTaint = (value: string): Partial<NodeRecord> => ({
@@ -55,6 +60,13 @@ const teamTaint = (value: string): Partial<NodeRecord> => ({
   taintValues: { 'team:NoSchedule': value },
 })
 const OF_TEAM = { tolerations: [{ key: 'team', operator: 'Equal', value: 'a', effect: 'NoSchedule' }] }
+const GPU_POOL = { ...WITH_GPU, taints: ['nvidia.com/gpu:NoSchedule'] }
+const ASSUMED = { admission: 'assumed' } as const
+const running = (admission: PodTemplate['admission']): Case => ({
+  nodes: [old(), fresh(teamTaint('a'))],
+  pods: [web(OF_TEAM)],
+  templates: [{ ...idle({}), id: 'ReplicaSet shop/web', admission }],
+})
 const volume = (more?: Partial<VolumeRecord>): VolumeRecord => ({
   ...{ name: 'pv', zones: [], storageClass: '', holdsData: true, claim: { namespace: 'shop', name: 'data' } },
   ...{ ...FOR_OLD, isNodePath: false },
@@ -181,6 +193,43 @@ it.each<[string, Case, string[]]>([
   ['no right to list CronJobs', { templates: null }, ['unchecked']],
   ['no right to list volumes', { volumes: null }, ['unchecked']],
 ])('judges %s', (_, one, codes) => {
+  expect(verdictOf(one).doubts.map(({ code }) => code)).toEqual(codes)
+})
+
+it.each<[string, Case, string[]]>([
+  [
+    'the taint of a device on both pools',
+    { nodes: [old(GPU_POOL), fresh(GPU_POOL)], templates: [cronJob({ ...GPU, ...ASSUMED })] },
+    [],
+  ],
+  [
+    'that taint only on the new pool',
+    { nodes: [old(WITH_GPU), fresh(GPU_POOL)], templates: [cronJob({ ...GPU, ...ASSUMED })] },
+    ['selectsOldNodes'],
+  ],
+  [
+    'that taint, which one old node lacks',
+    {
+      nodes: [old(GPU_POOL), { ...old(WITH_GPU), name: 'w-2' }, fresh(GPU_POOL)],
+      templates: [cronJob({ ...GPU, ...ASSUMED })],
+    },
+    ['selectsOldNodes'],
+  ],
+  [
+    'that taint, if a dry run has added no toleration',
+    { nodes: [old(GPU_POOL), fresh(GPU_POOL)], templates: [cronJob(GPU)] },
+    ['selectsOldNodes'],
+  ],
+  [
+    'another taint on both pools',
+    { nodes: [old(teamTaint('a')), fresh(teamTaint('a'))], templates: [cronJob(ASSUMED)] },
+    ['selectsOldNodes'],
+  ],
+  ['a toleration that the pods of the template have got', running('shown'), []],
+  ['a toleration that only the pods of an older template have', running('assumed'), ['selectsOldNodes']],
+  ['an unread RuntimeClass', { templates: [cronJob({ admission: 'unknown' })] }, ['unchecked']],
+  ['an unread RuntimeClass on the new pool', { templates: [cronJob({ ...FOR_NEW, admission: 'unknown' })] }, []],
+])('expects of admission: %s', (_, one, codes) => {
   expect(verdictOf(one).doubts.map(({ code }) => code)).toEqual(codes)
 })
 

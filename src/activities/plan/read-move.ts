@@ -4,20 +4,24 @@ import type { NodeDrain } from '../../core/model/node-drain.ts'
 import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.ts'
 import { unlessForbidden } from '../../ports/errors.ts'
 import type { ClusterPods } from '../../ports/workloads.ts'
+import type { ClusterFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
-import type { ClusterFacts } from './facts.ts'
+import { admitTemplates } from './dry-runs.ts'
+
+const DRY_RUN_SECONDS = 10
 
 /** Reads what may still need the old nodes of a move. */
 export async function readMove(
-  { connections: { cluster }, attempt: { signal } }: Step,
+  step: Step,
   { nodes, members }: ClusterFacts,
   drain: NodeDrain,
   workloads: WorkloadPolicy,
   policy: DrainPolicy | undefined,
 ): Promise<MoveFacts & { readonly pods: ClusterPods }> {
+  const [{ cluster }, { signal }] = [step.connections, step.attempt]
   const [pods, templates, volumes, listed] = await Promise.all([
     cluster.allPods('recent', signal),
-    cluster.podTemplates(signal),
+    cluster.podTemplates(signal).then((all) => all && admitTemplates(step, all, DRY_RUN_SECONDS)),
     unlessForbidden(cluster.volumes(signal), () => null),
     cluster.allWorkloads(signal, 'recent'),
   ])
