@@ -5,7 +5,7 @@ variable "pool" {
 }
 
 variable "nodes" {
-  description = "The labels that both the old and the new pool have, such as role=web."
+  description = "The labels that the old and the new pool have, and no other, such as role=web."
   type        = string
   nullable    = false
 }
@@ -19,6 +19,13 @@ variable "to" {
     condition     = can(regex("^[^=!,]+=[^=,]+$", var.to))
     error_message = "Write one label with the name of the pool, as KEY=NAME."
   }
+}
+
+variable "replaces" {
+  description = "Only if noderoll asks: by the name of the new pool, the pools that its apply deletes, such as { \"web-2\" = [\"web-1\"] }."
+  type        = map(list(string))
+  default     = {}
+  nullable    = false
 }
 
 variable "kubeconfig" {

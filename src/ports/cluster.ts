@@ -132,6 +132,8 @@ export interface Cluster extends Workloads, PodMoves {
   proxyTo(url: string): string | null
   /** Returns the version of one API server, such as `v1.31.2`. Null if the cluster hides it. */
   serverVersion(signal: Deadline): Promise<string | null>
+  /** How far the clock of the API server is ahead of this computer's. */
+  secondsAhead(signal: Deadline): Promise<number>
   /** Records an Event on the Node. Never throws, because a lost Event must not stop a rollout. */
   nodeEvent(
     node: Pick<NodeRecord, 'name' | 'uid'>,

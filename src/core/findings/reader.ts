@@ -22,6 +22,8 @@ export interface NoderollUser {
   readonly connection?: readonly string[]
   /** The options for the worker that a command brings. `start` takes none of them. */
   readonly ownWorker?: readonly string[]
+  /** The first words of the move that the Terraform module has run. Its user repeats that with an apply. */
+  readonly applied?: readonly string[]
 }
 
 export interface TemporalUser {
@@ -50,7 +52,11 @@ export function sayCommand(command: readonly string[]): string {
 
 /** Adds the user's spec and options to a command of noderoll. */
 export function noderollCommand(command: readonly string[], user: NoderollUser): string {
-  const { connection = [], ownWorker = [] } = user
+  const { connection = [], ownWorker = [], applied } = user
+  if (applied?.every((word, at) => word === command[at])) {
+    const added = command.slice(command.indexOf('SPEC') + 1).map((word) => JSON.stringify(word))
+    return added.length === 0 ? 'apply again' : `add ${added.join(', ')} to options, and apply again`
+  }
   const file = (['drain', 'uncordon'].includes(command[1] ?? '') && user.forDrain) || user.file
   const words = [...command]
   const at = words.indexOf('--file')

@@ -136,6 +136,11 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     readyzAt: (url, signal) => readyzAt(api, url, signal),
     proxyTo: (url) => api.proxyTo(url),
     serverVersion: (signal) => serverVersion(api, signal),
+    secondsAhead: async (signal) => {
+      const call = { doing: 'read the time of the cluster', path: '/api/v1/nodes', query: { limit: '1' } }
+      const { dateMs } = await api.call(call, signal)
+      return Math.ceil(((dateMs ?? Date.now()) - Date.now()) / 1000)
+    },
     nodeEvent: async (node, type, reason, message) => {
       const call = nodeEventCall(node, type, reason, message)
       // Ignore a failed request: Events only inform the operator, so a missing Event must not stop a rollout.

@@ -91,6 +91,7 @@ export function kubernetesOf(
       !(world.story.mayNotPatchPods && `${verb} ${resource}` === 'patch pods'),
     controlPlanePods: async () => [],
     serverVersion: async () => 'v1.36.0',
+    secondsAhead: async () => 0,
     nodeEvent: async () => undefined,
   }
   return {

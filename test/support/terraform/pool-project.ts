@@ -29,22 +29,42 @@ export async function servePools(create: (name: string) => Promise<unknown>): Pr
 }
 
 /** `move` has further inputs of the module. Without it, the project has only `create_before_destroy`. */
-export async function writeProject(folder: string, server: Server, name: string, move?: object): Promise<void> {
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const command = `${url}/\${self.triggers_replace}`
+export function writeProject(folder: string, server: Server, name: string, move?: object): Promise<void> {
+  return writePools(folder, server, { pool: { name, move } })
+}
+
+export interface WrittenPool {
+  readonly name: string
+  readonly move?: object | undefined
+  /** As in Google's module: the name is the key, and the resource has no `create_before_destroy`. */
+  readonly isKeyed?: boolean
+}
+
+/** Writes one resource for each key. The module of `pool` is called `move`, and that of each other `move_KEY`. */
+export async function writePools(folder: string, server: Server, pools: Record<string, WrittenPool>): Promise<void> {
+  const command = `http://127.0.0.1:${(server.address() as AddressInfo).port}/\${self.triggers_replace}`
   const provisioner = { 'local-exec': { interpreter: [process.execPath, '-e', ASK], command, quiet: true } }
-  const pool = { triggers_replace: name, lifecycle: { create_before_destroy: true }, provisioner }
-  const [id, own] = ['id', 'triggers_replace'].map((field) => `\${terraform_data.pool.${field}}`)
-  const inputs = { source: MODULE, pool: { id: `${id}/${own}` }, nodes: 'role=web', to: `pool=${own}`, ...move }
-  const project = { resource: { terraform_data: { pool } }, ...(move && { module: { move: inputs } }) }
+  const resources = Object.entries(pools).map(([key, { name, isKeyed }]) => {
+    const shape = isKeyed ? { for_each: { [name]: name } } : { lifecycle: { create_before_destroy: true } }
+    return [key, { triggers_replace: name, ...shape, provisioner }]
+  })
+  const modules = Object.entries(pools).flatMap(([key, { move, isKeyed }]) => {
+    const resource = isKeyed ? `one(values(terraform_data.${key}))` : `terraform_data.${key}`
+    const [id, own] = ['id', 'triggers_replace'].map((field) => `\${${resource}.${field}}`)
+    const inputs = { source: MODULE, pool: { id: `${id}/${own}` }, nodes: 'role=web', to: `pool=${own}`, ...move }
+    return move ? [[key === 'pool' ? 'move' : `move_${key}`, inputs]] : []
+  })
+  const project = {
+    resource: { terraform_data: Object.fromEntries(resources) },
+    ...(modules.length > 0 && { module: Object.fromEntries(modules) }),
+  }
   await writeFile(join(folder, 'main.tf.json'), JSON.stringify(project))
 }
 
 /** A resource with `create_before_destroy` runs no provisioner at its deletion. So the caller removes each other pool. */
 export async function poolsInState(folder: string): Promise<string[]> {
   const { resources } = JSON.parse(await readFile(join(folder, 'terraform.tfstate'), 'utf8'))
-  const { instances } = resources.find(({ name }: { name: string }) => name === 'pool')
-  return instances.map(
-    (one: { attributes: { triggers_replace: { value: string } } }) => one.attributes.triggers_replace.value,
-  )
+  return resources
+    .flatMap(({ module, instances }: { module?: string; instances: unknown[] }) => (module ? [] : instances))
+    .map((one: { attributes: { triggers_replace: { value: string } } }) => one.attributes.triggers_replace.value)
 }

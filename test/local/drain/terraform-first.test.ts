@@ -1,0 +1,78 @@
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { run as runCommand } from '../../../scripts/cache.mjs'
+import { isInHistory, ROOT } from '../../compatibility/releases.ts'
+import { labelNodes } from '../../support/rollout/batch-nodes.ts'
+import { addBarePod } from '../../support/rollout/batch-pods.ts'
+import { describeRollout } from '../../support/rollout/describe-rollout.ts'
+import { cordonedNodes, nodesOf } from '../../support/rollout/drain-shell.ts'
+import { place } from '../../support/rollout/placed-pods.ts'
+import { startPoolBed } from '../../support/terraform/pool-bed.ts'
+
+const RELEASE = '65650164'
+const hasRelease = await isInHistory(RELEASE)
+const ended = (code: number, pools: string[], words: RegExp) => ({ code, pools, text: expect.stringMatching(words) })
+
+describeRollout('the first apply of the Terraform module', {}, (bed) => {
+  it('keeps a pool that it also replaces, until the user names it', async () => {
+    const { apply, createEarlier } = await startPoolBed(bed, { blue: null })
+    await createEarlier({ pool: { name: 'blue' } })
+    await place(bed, 'web', { on: ['blue-1'], startMs: 0 })
+    const asked = ended(1, ['blue', 'green'], /with nodes: blue\..*replaces = \{ "green" = \["NAME"\] \}/)
+
+    expect(await apply('green')).toEqual(asked)
+    expect(await apply('green')).toEqual(asked)
+    expect(await apply('green', { replaces: { green: ['bleu'] } })).toEqual(ended(1, ['blue', 'green'], /names bleu/))
+    expect(await apply('red')).toEqual(ended(1, ['blue', 'green', 'red'], /replaces = \{ "red"/))
+    expect([await nodesOf(bed, 'web'), await cordonedNodes(bed)]).toEqual([['blue-1'], []])
+
+    expect(await apply('red', { replaces: { red: ['blue'] } })).toEqual(ended(0, ['red'], /from 4 nodes/))
+    expect(await nodesOf(bed, 'web')).toEqual([expect.stringMatching(/^red-/)])
+    expect(JSON.stringify(await bed.nodes())).not.toContain('unfinished-move')
+  })
+
+  it('moves nothing for an existing pool, or beside one, and names a pool that has the same label', async () => {
+    const { applyAll, createEarlier } = await startPoolBed(bed, { gpu: 'gpu' })
+    const spot = { name: 'spot' }
+    await createEarlier({ pool: { name: 'blue' }, spot })
+    await place(bed, 'web', { on: ['spot-1'], startMs: 0 })
+    const apply = (more = {}) => applyAll({ pool: { name: 'blue', move: {} }, spot, ...more })
+
+    expect(await apply()).toEqual(ended(1, ['blue', 'spot'], /role=web also matches spot/))
+    await labelNodes(bed, ['spot-1', 'spot-2'], { role: 'spot' })
+    expect(await apply()).toEqual(ended(0, ['blue', 'spot'], /nothing to move: blue is older than the module/))
+
+    const withGpu = (more = {}) => apply({ gpu: { name: 'gpu', move: { nodes: 'role=gpu', ...more } } })
+    expect(await withGpu()).toEqual(ended(1, ['blue', 'gpu', 'spot'], /replaces = \{ "gpu" = \[\] \}/))
+    expect(await withGpu({ replaces: { gpu: [] } })).toEqual(ended(0, ['blue', 'gpu', 'spot'], /nothing to move/))
+    expect([await nodesOf(bed, 'web'), await cordonedNodes(bed)]).toEqual([['spot-1'], []])
+  })
+
+  it('protects a pool whose name is its key, and lets a revert return to it', async () => {
+    const { applyAll, createEarlier } = await startPoolBed(bed)
+    const apply = (name: string) => applyAll({ pool: { name, isKeyed: true, move: {} } })
+    await createEarlier({ pool: { name: 'blue', isKeyed: true } })
+    expect(await apply('blue')).toMatchObject({ code: 0 })
+    await addBarePod(bed.kube.api, 'debug', 'blue-1')
+    expect(await apply('green')).toEqual(ended(1, ['blue', 'green'], /default\/debug/))
+    await place(bed, 'web', { on: ['green-1'], startMs: 0 })
+
+    expect(await apply('blue')).toEqual(ended(0, ['blue'], /from 2 nodes of pool=green/))
+    expect(await nodesOf(bed, 'web')).toEqual([expect.stringMatching(/^blue-/)])
+  })
+
+  it.runIf(hasRelease)('replaces nothing after an upgrade from 0.14.0', async () => {
+    const { apply, createEarlier, write, run, commands } = await startPoolBed(bed)
+    await runCommand('git', ['archive', '-o', join(commands.folder, 'old.tar'), `${RELEASE}:deploy/terraform`], {
+      cwd: ROOT,
+    })
+    await runCommand('tar', ['-xf', 'old.tar', '--one-top-level'], { cwd: commands.folder })
+    await createEarlier({ pool: { name: 'blue', move: { source: './old', program: ['true'] } } })
+
+    await write({ pool: { name: 'blue', move: {} } })
+
+    expect((await run('plan')).stdout).toContain('2 to add, 0 to change, 0 to destroy')
+    expect(await apply('blue')).toEqual(ended(0, ['blue'], /blue is older than the module/))
+    expect(await apply('green')).toEqual(ended(0, ['green'], /from 2 nodes of pool=blue/))
+  })
+})
