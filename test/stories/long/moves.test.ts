@@ -54,6 +54,7 @@ describe('a good move', () => {
 
     expect(end).toMatchObject({ type: 'done', ...UNTOUCHED, result: { drain: { nodes: { count: 0 } } } })
     expect(end.result?.allClear).toBeUndefined()
+    expect(end.seconds).toBeLessThan(5)
   })
 
   it('says which new nodes were too full for a test pod', async () => {
