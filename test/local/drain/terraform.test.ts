@@ -16,6 +16,11 @@ const APPLY = ['apply', '-auto-approve', '-no-color']
 const MOVE = 'module.move.terraform_data.move'
 const SLOWLY = { timeoutMs: 180_000, everyMs: 200 }
 
+async function guideExamples() {
+  const guide = await readFile('docs/recipes/terraform.md', 'utf8')
+  return [...guide.matchAll(/```hcl\n(.*?)```/gs)].map(([, text = '']) => text)
+}
+
 describeRollout('the Terraform module', {}, (bed) => {
   it('deletes the old pool only after a move that has ended well', async () => {
     const { cloud, kubelets } = await bed.startCluster({ workers: 0 })
@@ -107,12 +112,37 @@ describeRollout('the Terraform module', {}, (bed) => {
     expect(await apply('green', 'false')).toEqual([0, 'green'])
   })
 
+  it.each([
+    ['eks', '20261215', '20270105', true],
+    ['gke', 'web-1', 'web-2', false],
+    ['aks', 'web1', 'web2', true],
+  ])('makes the old pool wait in the example for %s of its guide', async (cloud, old, next, waitsAtFirst) => {
+    const [{ commands }, tofu] = [await drainShell(bed), await ensureOpenTofu()]
+    const example = (await guideExamples()).find((text) => text.includes(`module "${cloud}"`)) ?? ''
+    const standIn = example.replace(
+      /source .*\n.*version .*/,
+      `source = "${join(process.cwd(), 'test/fixtures/terraform-modules', cloud)}"`,
+    )
+    const apply = async (name: string, program?: string) => {
+      const move = `source = "${join(process.cwd(), 'deploy/terraform')}"\nprogram = ["${program}"]`
+      const [pools = '', module] = standIn.replaceAll(old, name).split('module "move"')
+      await commands.file('main.tf', program ? `${pools}module "move"${module?.replace(/source .*/, move)}` : pools)
+      await commands.runProgram(tofu, ['init'])
+      const { code } = await commands.runProgram(tofu, APPLY)
+      return [code, (await poolsInState(commands.folder)).length]
+    }
+    expect(await apply(old)).toEqual([0, 1])
+    if (!waitsAtFirst) await apply(old, 'true')
+
+    expect(await apply(next, 'false')).toEqual([1, 2])
+    expect(await apply(next, 'true')).toEqual([0, 1])
+    await sleep(1_000)
+    expect(await apply(old, 'false')).toEqual([1, 2])
+  })
+
   it('and the examples of its guide have the format of OpenTofu', async () => {
     const [{ commands }, tofu] = [await drainShell(bed), await ensureOpenTofu()]
-    const guide = await readFile('docs/recipes/terraform.md', 'utf8')
-    const examples = [...guide.matchAll(/```hcl\n(.*?)```/gs)].map(([, text = ''], at) =>
-      commands.file(`${at}.tf`, text),
-    )
+    const examples = (await guideExamples()).map((text, at) => commands.file(`${at}.tf`, text))
     expect((await Promise.all(examples)).length).toBeGreaterThan(2)
 
     const checked = await commands.runProgram(tofu, [

@@ -12,7 +12,7 @@ import { ensureOpenTofu, poolsInState, servePools, type WrittenPool, writePools 
 export async function startPoolBed(bed: RolloutBed, roles: Record<string, string | null> = {}) {
   const { cloud, kubelets } = await bed.startCluster({ workers: 0 })
   const [{ commands }, main] = [await drainShell(bed), await compiled('src/cli/main.ts')]
-  const tofu = process.env.NODEROLL_TEST_TERRAFORM ?? (await ensureOpenTofu())
+  const tofu = await ensureOpenTofu()
   const nodesOf = (pool: string) => [`${pool}-1`, `${pool}-2`]
   const existing = new Set<string>()
   const server = await servePools(async (pool) => {
@@ -47,13 +47,11 @@ export async function startPoolBed(bed: RolloutBed, roles: Record<string, string
         await bed.kube.api.call('DELETE', `/api/v1/nodes/${name}`)
       }
     }
-    if (process.env.SHOW) console.log(stdout, stderr)
     return { code, pools, text: `${stdout}${stderr}`.replace(/\s+/g, ' ') }
   }
 
   return {
     commands,
-    tofu,
     run,
     write,
     applyAll,

@@ -12,8 +12,9 @@ const MODULE = fileURLToPath(new URL('../../../deploy/terraform', import.meta.ur
 const ASK =
   'fetch(process.argv[1]).then(async (answer) => { console.log(await answer.text()); process.exitCode = answer.ok ? 0 : 1 })'
 
+/** `NODEROLL_TEST_TERRAFORM` names another program, such as Terraform. */
 export async function ensureOpenTofu(): Promise<string> {
-  return join(await fromConda('opentofu', '1.11.5'), 'tofu')
+  return process.env.NODEROLL_TEST_TERRAFORM ?? join(await fromConda('opentofu', '1.11.5'), 'tofu')
 }
 
 /** The caller must close it. */
@@ -65,6 +66,8 @@ export async function writePools(folder: string, server: Server, pools: Record<s
 export async function poolsInState(folder: string): Promise<string[]> {
   const { resources } = JSON.parse(await readFile(join(folder, 'terraform.tfstate'), 'utf8'))
   return resources
-    .flatMap(({ module, instances }: { module?: string; instances: unknown[] }) => (module ? [] : instances))
+    .flatMap(({ module = '', instances }: { module?: string; instances: unknown[] }) =>
+      module.startsWith('module.move') ? [] : instances,
+    )
     .map((one: { attributes: { triggers_replace: { value: string } } }) => one.attributes.triggers_replace.value)
 }
