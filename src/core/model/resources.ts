@@ -1,5 +1,4 @@
 import type { Size } from './machine.ts'
-import type { NodeRecord } from './node.ts'
 
 /** Amounts by the name of the resource. Only the memory has another name and unit than in Kubernetes. */
 export interface Resources {
@@ -11,7 +10,11 @@ export interface Resources {
 /** What the pods of a node can request. A missing device means none. Each other missing amount is unknown. */
 export type Allocatable = Readonly<Record<string, number | null>>
 
-export function allocatableOf({ cpu, memoryMiB, allocatable }: NodeRecord): Size & Allocatable {
+export function allocatableOf({
+  cpu,
+  memoryMiB,
+  allocatable,
+}: Size & { allocatable?: Allocatable }): Size & Allocatable {
   return { cpu, memoryMiB, ...allocatable }
 }
 

@@ -33,6 +33,15 @@ describe('the next pod of a CronJob', () => {
     expect(end.result?.allClear).not.toBe(true)
   })
 
+  it('leaves a doubt if the moved pods take the GPUs that it needs', async () => {
+    const model = { name: 'model', on: ['w-1', 'w-1'], limits: { 'nvidia.com/gpu': '1' } }
+    const [end] = await move({}, [model], { cronJobs: [{ name: 'nightly', limits: FOUR_GPUS }] })
+
+    expect(end.result?.drain?.doubts).toMatchObject([
+      { why: saying(/are full; nvidia.com\/gpu: needs 4, at most 3 free/) },
+    ])
+  })
+
   it('is no doubt on nodes that have what it needs', async () => {
     const cronJobs = [{ name: 'nightly', limits: { ...FOUR_GPUS, ...LARGE_DISK } }]
 
