@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { addPolicy } from '../support/kubernetes/admission-policy.ts'
+import { addAksSafeguards, addKyvernoPractices } from '../support/platforms/policies.ts'
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { planOf } from '../support/rollout/jobs.ts'
 import { allowTestPod } from '../support/rollout/test-pod-role.ts'
@@ -32,6 +33,15 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     expect(await findingsOf(pool.spec(1, { verify: { testPod: { image: 'registry.example/busybox' } } }))).toEqual([])
     const events = await api.call('GET', `${NAMESPACE}/pods?watch=true&timeoutSeconds=1&resourceVersion=${since}`)
     expect([events.status, events.text]).toEqual([200, ''])
+  })
+
+  it("passes AKS's safeguards and Kyverno's best practices", async () => {
+    const { api } = bed.kube
+    const pool = await startOldPool(bed, 'restart', 2)
+    await allowTestPod(bed)
+    await Promise.all([addAksSafeguards(api), addKyvernoPractices(api), bed.startWorker()])
+
+    expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toEqual([])
   })
 
   it.each([

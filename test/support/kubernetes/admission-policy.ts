@@ -6,7 +6,6 @@ const ADMISSION = '/apis/admissionregistration.k8s.io/v1'
 const POLICIES = `${ADMISSION}/validatingadmissionpolicies`
 const BINDINGS = `${ADMISSION}/validatingadmissionpolicybindings`
 const CORE = { apiGroups: [''], apiVersions: ['v1'] }
-const PROBE = { metadata: { name: 'policy-probe' } }
 
 /**
  * Admits only the objects for which the expression is true, until the test ends or calls the returned function.
@@ -18,8 +17,9 @@ export async function addPolicy(
   { name, operation, expression, message }: Record<'name' | 'operation' | 'expression' | 'message', string>,
   resource = 'pods',
 ): Promise<() => Promise<void>> {
+  const probe = { metadata: { name: `probe-of-${name}` } }
   const isInForce = async () =>
-    (await api.call('POST', '/api/v1/namespaces/default/configmaps?dryRun=All', PROBE)).text.includes(message)
+    (await api.call('POST', '/api/v1/namespaces/default/configmaps?dryRun=All', probe)).text.includes(message)
   const remove = async () => {
     for (const path of [BINDINGS, POLICIES]) await api.call('DELETE', `${path}/${name}`)
     await waitUntil(async () => !(await isInForce()), { for: 'the end of the policy' })
@@ -27,7 +27,7 @@ export async function addPolicy(
   onTestFinished(remove)
   const resourceRules = [
     { ...CORE, operations: [operation], resources: [resource] },
-    { ...CORE, operations: ['CREATE'], resources: ['configmaps'], resourceNames: [PROBE.metadata.name] },
+    { ...CORE, operations: ['CREATE'], resources: ['configmaps'], resourceNames: [probe.metadata.name] },
   ]
   const validations = [{ expression: `request.resource.resource == '${resource}' && (${expression})`, message }]
   await api.ok('POST', POLICIES, { metadata: { name }, spec: { matchConstraints: { resourceRules }, validations } })

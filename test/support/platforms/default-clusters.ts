@@ -1,5 +1,8 @@
 // New clusters of five platforms, with their usual add-ons. Each workload has only the fields that decide a move.
 
+import type { KubeApi } from '../../../simulation/kube-api.ts'
+import { addAksSafeguards } from './policies.ts'
+
 type Fields = Readonly<Record<string, unknown>>
 
 export interface DefaultCluster {
@@ -10,6 +13,13 @@ export interface DefaultCluster {
   readonly mayLoseData?: readonly string[]
   /** What only the nodes of the old pool have, and the workloads that the user must then dismiss. */
   readonly ofOldPool?: { readonly labels: Record<string, string>; readonly ignore: readonly string[] }
+  /** What the nodes of both pools have. */
+  readonly nodes?: {
+    readonly labels: Record<string, string>
+    readonly taints: readonly Fields[]
+    readonly devices: Record<string, number>
+  }
+  readonly addPolicies?: (api: KubeApi) => Promise<void>
 }
 
 const CRITICAL = {
@@ -20,11 +30,14 @@ const ON_ANY_NODE = { tolerations: [{ operator: 'Exists' }] }
 const KUBE_DNS = { 'k8s-app': 'kube-dns' }
 const OPENSHIFT_DNS = { 'dns.operator.openshift.io/daemonset-dns': 'default' }
 const LOGGING = 'cloud.google.com/gke-logging-variant'
+const GPU = 'nvidia.com/gpu'
+const ACCELERATOR = 'cloud.google.com/gke-accelerator'
 
 interface Parts {
   readonly replicas?: number
   readonly labels?: Fields
   readonly pod?: Fields
+  readonly container?: Fields
   readonly emptyDirs?: readonly string[]
   readonly hostPaths?: readonly string[]
 }
@@ -32,12 +45,12 @@ interface Parts {
 function workload(
   kind: string,
   id: string,
-  { replicas = 1, labels, pod, emptyDirs = [], hostPaths = [] }: Parts = {},
+  { replicas = 1, labels, pod, container, emptyDirs = [], hostPaths = [] }: Parts = {},
 ): Fields {
   const [namespace, name] = id.split('/')
   const sources = [...emptyDirs.map(() => ({ emptyDir: {} })), ...hostPaths.map((path) => ({ hostPath: { path } }))]
   const volumeMounts = [...emptyDirs, ...hostPaths].map((mountPath, at) => ({ name: `v${at}`, mountPath }))
-  const containers = [{ name: 'main', image: `registry.example/${name}:1`, volumeMounts }]
+  const containers = [{ name: 'main', image: `registry.example/${name}:1`, volumeMounts, ...container }]
   const volumes = sources.map((source, at) => ({ name: `v${at}`, ...source }))
   const template = {
     metadata: { labels: { app: name, ...labels } },
@@ -68,7 +81,7 @@ const coreDns = (replicas: number): Fields[] => [
   dnsService('kube-system/kube-dns', KUBE_DNS),
 ]
 
-export const DEFAULT_CLUSTERS: Readonly<Record<string, DefaultCluster>> = {
+export const DEFAULT_CLUSTERS = {
   EKS: {
     poolLabels: ['eks.amazonaws.com/nodegroup', 'alpha.eksctl.io/nodegroup-name'],
     objects: [
@@ -136,6 +149,70 @@ export const DEFAULT_CLUSTERS: Readonly<Record<string, DefaultCluster>> = {
       deployment('kube-system/local-path-provisioner', { pod: CRITICAL }),
       deployment('kube-system/metrics-server', { pod: CRITICAL, emptyDirs: ['/tmp'] }),
       agent('kube-system/svclb-traefik'),
+    ],
+  },
+} as const satisfies Readonly<Record<string, DefaultCluster>>
+
+const WITH_GPU = { nodeSelector: { [ACCELERATOR]: 'nvidia-l4' } }
+const ASKS_GPU = { resources: { limits: { [GPU]: 1 } } }
+const PROBE = { tcpSocket: { port: 80 } }
+
+/** These need the admission of a real API server. */
+export const ADMITTING_CLUSTERS: Readonly<Record<string, DefaultCluster>> = {
+  // Source: https://github.com/GoogleCloudPlatform/container-engine-accelerators, cmd/nvidia_gpu/device-plugin.yaml and
+  // nvidia-driver-installer/cos/daemonset-preloaded.yaml.
+  'GKE with a GPU pool': {
+    poolLabels: DEFAULT_CLUSTERS.GKE.poolLabels,
+    nodes: {
+      labels: WITH_GPU.nodeSelector,
+      taints: [{ key: GPU, value: 'present', effect: 'NoSchedule' }],
+      devices: { [GPU]: 2 },
+    },
+    objects: [
+      // It stands for the DNS pods of the cluster's other pool.
+      deployment('kube-system/kube-dns', {
+        replicas: 2,
+        labels: KUBE_DNS,
+        pod: { tolerations: [{ key: GPU, operator: 'Exists' }] },
+      }),
+      dnsService('kube-system/kube-dns', KUBE_DNS),
+      agent('kube-system/nvidia-gpu-device-plugin', {
+        pod: WITH_GPU,
+        hostPaths: [
+          '/var/lib/kubelet/device-plugins',
+          '/var/lib/kubelet/pod-resources',
+          '/dev',
+          '/proc',
+          '/home/kubernetes/bin/nvidia',
+          '/etc/nvidia',
+        ],
+      }),
+      agent('kube-system/nvidia-driver-installer', {
+        pod: WITH_GPU,
+        hostPaths: ['/', '/dev', '/home/kubernetes/bin/nvidia', '/var/lib/cos-tools', '/etc/nvidia'],
+      }),
+      // Only admission gives these two their toleration.
+      deployment('models/serving', { replicas: 2, container: ASKS_GPU }),
+      deployment('models/training', { replicas: 0, container: ASKS_GPU }),
+    ],
+  },
+  // Source: https://github.com/kubernetes-sigs/blob-csi-driver, deploy/csi-blob-node.yaml.
+  'AKS with its safeguards and its Blob driver': {
+    poolLabels: DEFAULT_CLUSTERS.AKS.poolLabels,
+    addPolicies: addAksSafeguards,
+    objects: [
+      ...DEFAULT_CLUSTERS.AKS.objects,
+      agent('kube-system/csi-blob-node', {
+        hostPaths: ['/var/lib/kubelet/', '/var/lib/kubelet/plugins_registry/', '/mnt', '/opt/microsoft/aznfs/data'],
+      }),
+      deployment('shop/web', {
+        replicas: 2,
+        container: {
+          readinessProbe: PROBE,
+          livenessProbe: PROBE,
+          resources: { requests: { cpu: '100m', memory: '100Mi' } },
+        },
+      }),
     ],
   },
 }

@@ -117,6 +117,8 @@ class Parts {
       starting = startControlPlane({
         name: `slot-${slot}`,
         users: ['noderoll', { name: 'kubelet', groups: ['system:masters', 'system:nodes'] }],
+        // As on GKE. It changes only the pods that ask for a device.
+        apiServerArgs: ['--enable-admission-plugins=ExtendedResourceToleration'],
       })
       this.#controlPlanes.set(slot, starting)
     }

@@ -22,8 +22,9 @@ export function stateOf({ status }: z.infer<typeof TEST_POD>): TestPodState {
   const failed = POD_CHECKS.filter((check) => lines.includes(`${check} failed`) && !passed.includes(check))
   if (passed.includes('start')) return { kind: 'reported', passed, failed }
   const why = oneLine(status?.reason ?? terminated?.reason ?? waiting?.reason ?? status?.phase ?? 'Pending')
+  // Admission can raise the pod's requests, as on AKS, so a node can also lack the CPU or the memory.
   if (terminated || status?.phase === 'Failed')
-    return { kind: 'broken', why, ...(status?.reason === 'OutOfpods' && { isFull: true }) }
+    return { kind: 'broken', why, ...(status?.reason?.startsWith('OutOf') && { isFull: true }) }
   return FAILED_PULL.test(why)
     ? { kind: 'cannotPull', why: 'its image cannot be pulled; see verify.testPod.image' }
     : { kind: 'waiting', why }
