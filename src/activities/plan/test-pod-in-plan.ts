@@ -1,6 +1,6 @@
 import { effect } from '../../core/findings/effects.ts'
 import { attention, type Finding, refusal, withRemedies } from '../../core/findings/finding.ts'
-import { runsLinux } from '../../core/offer/pod-checks.ts'
+import { givesUpTest, runsLinux } from '../../core/offer/pod-checks.ts'
 import { testImageRefusals, WITHOUT_TEST } from '../../core/offer/test-image.ts'
 import { wordsFor } from '../../core/text/job-words.ts'
 import type { CheckInput, PlanInput } from './check-input.ts'
@@ -17,7 +17,7 @@ export async function testPodInPlan({
   const nodes = works.flatMap(({ member }) => member.node ?? [])
   if (job?.undo || nodes.length === 0) return []
   const testPod = job?.drain?.testPod ?? limits.testPod
-  if (testPod === undefined) return []
+  if (testPod === undefined || givesUpTest(limits.mayLose)) return []
   const wrongImage = testImageRefusals(testPod.image)
   if (wrongImage.length > 0) return wrongImage
   const node = nodes.find(runsLinux)?.name

@@ -1,5 +1,5 @@
 import type { TestPodSettings, TestPodState } from '../../core/model/test-pod.ts'
-import { failedIn, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.ts'
+import { failedIn, isIsolated, runsLinux, TEST_POD_SECONDS } from '../../core/offer/pod-checks.ts'
 import { unchangedNodes } from '../../core/workloads/surroundings.ts'
 import { readFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
@@ -16,8 +16,7 @@ export async function cutOffDnsNode(
   subject: string,
   state: TestPodState,
 ): Promise<string | null> {
-  const isIsolated = state.kind !== 'reported' || state.passed.length === 1
-  if (isIsolated || !state.failed.includes('pod')) return null
+  if (isIsolated(state) || !failedIn(state).includes('pod')) return null
   const [facts, all] = await Promise.all([readFacts(step, [], 'recent', 'recent'), readDns(step)])
   const unchanged = unchangedNodes(facts, runningChanges(facts))
   const ready = all.pods.filter(({ node, address }) => address !== undefined && node !== subject)

@@ -6,6 +6,7 @@ import { podThatWaitsFor } from '../../core/offer/other-causes.ts'
 import {
   demandedChecks,
   failedIn,
+  isIsolated,
   notTested,
   sayFaultIn,
   TEST_POD_SECONDS,
@@ -21,6 +22,7 @@ import {
   mayRefuseForFault,
   obstacleIn,
 } from '../../core/offer/test-excuse.ts'
+import { OPEN_PATH, WITHOUT_TEST } from '../../core/offer/test-image.ts'
 import type { Step } from '../run/define-step.ts'
 import type { Seen } from '../run/wait.ts'
 import { TestPod } from './test-pod.ts'
@@ -34,6 +36,7 @@ const CHECK_WEBHOOKS: Remedy = {
   kind: 'repair',
   text: "check the admission policies, and whether this node's API server reaches their webhooks",
 }
+const AFTER_ISOLATION: readonly Remedy[] = [{ kind: 'repair', text: OPEN_PATH }, WITHOUT_TEST]
 
 /** Repeats the checks that a node has passed before its change, until it passes them again. */
 export class SecondTest {
@@ -89,6 +92,7 @@ export class SecondTest {
     const shown = fault ?? `its test pod cannot check the node, because ${obstacleIn(state)}`
     const remedies = [
       ...(mayRefuseForFault(incomplete) ? [CHECK_WEBHOOKS] : []),
+      ...(testBefore(this.#job)?.isAssumed && isIsolated(state) ? AFTER_ISOLATION : []),
       ...(fault ? [whereToLook(missing)] : []),
     ]
     this.#wait = { why: [`${shown}, unlike before the change`], remedies, checks: missing, shown }

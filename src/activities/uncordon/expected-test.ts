@@ -3,7 +3,7 @@ import type { NodeRecord } from '../../core/model/node.ts'
 import type { RolloutSpec } from '../../core/model/spec.ts'
 import { type NodeTest, POD_CHECKS, type PodCheck } from '../../core/model/test-pod.ts'
 import { podThatWaitsFor } from '../../core/offer/other-causes.ts'
-import { nameToLose, notTested, runsLinux } from '../../core/offer/pod-checks.ts'
+import { givesUpTest, notTested, runsLinux } from '../../core/offer/pod-checks.ts'
 import { WITHOUT_TEST } from '../../core/offer/test-image.ts'
 import type { Step } from '../run/define-step.ts'
 import { GRANT_TEST_POD, SLOW_PULL_SECONDS, type TriedTest, testOf } from '../test-pod/first-test.ts'
@@ -17,14 +17,14 @@ export async function expectedTest(
   names: readonly string[],
 ): Promise<NodeTest> {
   const [{ cluster }, { signal }] = [step.connections, step.attempt]
-  if (testPod === undefined || mayLose?.includes(nameToLose('start'))) return notTested('you have turned the test off')
+  if (testPod === undefined || givesUpTest(mayLose)) return notTested('you have turned the test off')
   const refuse = (why: string, fix: string): Error =>
-    failure('NotAllowed', `no test pod can run, because ${why}`, {
+    failure('NotAllowed', why, {
       remedies: [{ kind: 'repair', text: fix }, WITHOUT_TEST],
     })
   const { namespace } = (await TestPod.on(step, testPod, '')).place
   if ((await cluster.isAllowed({ verb: 'create', group: '', resource: 'pods', namespace }, signal)) === false)
-    throw refuse(`this login may not create pods in ${namespace}`, GRANT_TEST_POD)
+    throw refuse(`no test pod can run, because this login may not create pods in ${namespace}`, GRANT_TEST_POD)
 
   // One node may run the only DNS pod. A maintenance that goes in order reaches both ends only at its last node.
   const witnesses = nodes
@@ -58,5 +58,6 @@ export async function expectedTest(
   return {
     passed: POD_CHECKS.filter((check) => best.passed.includes(check) || basics.includes(check)),
     gap: 'only partly tested, because too few nodes in service could run a test pod',
+    ...(!isTried && { isAssumed: true }),
   }
 }

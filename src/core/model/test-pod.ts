@@ -13,6 +13,8 @@ export interface NodeTest {
   readonly passed: readonly PodCheck[]
   /** Which checks are missing, and why. */
   readonly gap?: string | undefined
+  /** Set if no pod has passed these checks, but an uncordon demands them. */
+  readonly isAssumed?: true
 }
 
 export interface Probe {

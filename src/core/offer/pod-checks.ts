@@ -71,7 +71,16 @@ function registryOf(image: string): string {
 export function demandedChecks({ passed }: NodeTest, mayLose: readonly string[] = []): PodCheck[] {
   const mayFail = (check: PodCheck): boolean =>
     mayLose.includes(nameToLose(check)) || (check === 'mtu' && mayFail('pod'))
-  return mayFail('start') ? [] : passed.filter((check) => !mayFail(check))
+  return givesUpTest(mayLose) ? [] : passed.filter((check) => !mayFail(check))
+}
+
+export function givesUpTest(mayLose: readonly string[] = []): boolean {
+  return mayLose.includes(nameToLose('start'))
+}
+
+/** True if the pod has run, and reached nothing. */
+export function isIsolated(state: TestPodState): boolean {
+  return state.kind === 'reported' && state.passed.length === 1 && state.failed.length > 0
 }
 
 /** Leaves out the checks that could not run. */

@@ -14,3 +14,6 @@ export const WITHOUT_TEST: Remedy = risky('relax', {
   spec: { verify: { testPod: false } },
   risk: 'a node with a broken network can pass as healthy',
 })
+
+export const OPEN_PATH =
+  'in a NetworkPolicy, allow all egress of pods with the label noderoll.io/test-pod (docs/reference/test-pod.md), or set verify.testPod.namespace to one without policies'

@@ -20,7 +20,9 @@ const OPTIONS: Readonly<Record<string, string>> = {
   'workloads.timeout': '--ready-timeout',
   'kubernetes.namespace': '--records-namespace',
   'kubernetes.context': '--context',
+  'verify.mayLose': '--may-lose',
   'verify.testPod.image': '--test-image',
+  'verify.testPod.namespace': '--test-namespace',
   acceptDataLoss: '--accept-data-loss',
   'acceptDataLoss.workloads': '--accept-data-loss',
   'acceptDataLoss.volumes': '--accept-data-loss',
@@ -29,11 +31,13 @@ const OPTIONS: Readonly<Record<string, string>> = {
 const FIELD =
   /(?<![\w./"-])((?:drain|drainNodes|workloads|kubernetes|verify)(?:\.[a-zA-Z]+)+|acceptDataLoss(?:\.[a-zA-Z]+)?)(?![\w/-])(: [a-z]+\b)?/g
 const OF_SPEC =
-  /^(drain\.(skip|startFirst|unreachableWait|order|doNotDisrupt|onBlocked|volumes)|workloads\.(skip|moveBack|maxUnavailable)|verify\.(mayLose|testPod|startupTaints)|kubernetes\.endpoints)/
+  /^(drain\.(skip|startFirst|unreachableWait|order|doNotDisrupt|onBlocked|volumes)|workloads\.(skip|moveBack|maxUnavailable)|verify\.(testPod|startupTaints)|kubernetes\.endpoints)/
 
 /** For the command `noderoll drain`: names the option of each field, or says that it needs a spec. */
 export function inDrainOptions(text: string): string {
   const named = (field: string): string =>
     OPTIONS[field] ?? (OF_SPEC.test(field) ? `${field} (in a spec for -f)` : field)
-  return text.replace(FIELD, (whole, field: string, value = '') => OPTIONS[whole] ?? `${named(field)}${value}`)
+  return text
+    .replaceAll('set verify.testPod to false', 'add --may-lose test-pod/start')
+    .replace(FIELD, (whole, field: string, value = '') => OPTIONS[whole] ?? `${named(field)}${value}`)
 }

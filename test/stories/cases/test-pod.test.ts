@@ -122,8 +122,6 @@ describe('a broken node', () => {
 })
 
 describe('a good change', () => {
-  const EVERYTHING = ['dns', 'pod', 'mtu', 'api', 'resolver', 'registry']
-
   it.each<[string, Partial<Story>, number, RegExp]>([
     ['a plain cluster', {}, 3, /^$/],
     ['a mesh', { network: { hasMesh: true } }, 3, /^$/],
@@ -132,7 +130,6 @@ describe('a good change', () => {
     ['a network that needs two minutes', { network: { bootSeconds: 120 } }, 3, /^$/],
     ['a pinned DNS pod', { apps: [WEB, { ...ONLY_DNS, pinnedTo: 'w-1' }] }, 3, /no other node ran a DNS pod/],
     ['a single node', { nodes: 1 }, 1, /no other node ran a DNS pod/],
-    ['a default-deny policy', { network: { denies: EVERYTHING } }, 3, /that failed before the change/],
     ['a policy that denies DNS pods', { network: { denies: ['pod'] } }, 3, /that failed before the change/],
     ['DNS pods without metrics', { network: { denies: ['mtu'] } }, 3, /^$/],
     ['metrics that a new policy closes', { nodes: 4, network: { failsAfterFirstStop: ['mtu'] } }, 4, /also fails on/],
@@ -143,7 +140,12 @@ describe('a good change', () => {
       0,
       /cannot pull the image either/,
     ],
-    ['a new policy', { nodes: 4, network: { failsAfterFirstStop: EVERYTHING } }, 4, /also fails on unchanged nodes/],
+    [
+      'a new policy',
+      { nodes: 4, network: { failsAfterFirstStop: ['dns', 'pod', 'api'] } },
+      4,
+      /also fails on unchanged/,
+    ],
     ['a resolver on the only node', { nodes: 1, network: { failsAfterFirstStop: ['resolver'] } }, 1, /waits for this/],
     ['DNS that goes away', { life: [{ what: 'delete', app: 'dns', after: 'w-1 stops' }] }, 3, /has a Ready DNS pod/],
   ])('is done with %s', async (_, more, tested, gaps) => {

@@ -6,6 +6,7 @@ import type { RunningApp } from '../world/app.ts'
 import type { RunningPod } from '../world/kubelets.ts'
 import type { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
+import { isolatesTestPod } from './refusals.ts'
 
 interface Case extends Omit<DrainEnd, 'verdict' | 'wrongs'> {
   readonly world: World
@@ -53,7 +54,7 @@ function judgeNode(machine: Machine, ended: Case): DrainWrong[] {
     mustBeCordoned && node !== undefined && !has('cordoned') && 'takes pods, and has not passed',
     !mayBeCordoned && has('cordoned') && 'was in service, and is cordoned',
   )
-  if (state !== 'failed' || faults.length > 0) return damage
+  if (state !== 'failed' || faults.length > 0 || isolatesTestPod(world.story)) return damage
   const isBeside = (world.story.life ?? []).some(({ what, at = 0 }) => what !== 'worker dies' && at >= 0)
   return [...damage, { kind: 'needless_stops', what: said, cause: isBeside ? 'fault beside the change' : undefined }]
 }

@@ -1,3 +1,4 @@
+import type { Story } from '../story.ts'
 import type { RunningApp } from '../world/app.ts'
 import type { World } from '../world/world.ts'
 import { namesStoreAtItsLimit } from './stores.ts'
@@ -12,6 +13,7 @@ export function isRightRefusal(said: string, world: World): boolean {
     [...world.apps.values()].some((app) => said.includes(`budget default/${app.name} `) && blocksForEver(app)) ||
     apps.some(({ name, denied }) => denied && said.includes(`default/${name} will not get an evicted pod back`)) ||
     namesLostMajority(said, world) ||
+    (isolatesTestPod(story) && /reaches nothing/.test(said)) ||
     (cannotTest && /no test pod can run|cannot test the network/.test(said)) ||
     (story.keepsData === true && /would lose the data/.test(said)) ||
     (apps.some(({ volume }) => volume) && /can write to .* because the drain changes the grace period/.test(said)) ||
@@ -32,4 +34,10 @@ function namesLostMajority(said: string, { story, machines }: World): boolean {
   const alive = control.filter(({ hasDied }) => !hasDied).map(({ name }) => name)
   const staying = alive.length - named.length
   return named.length > 0 && named.every((name) => alive.includes(name)) && staying * 2 <= control.length
+}
+
+export function isolatesTestPod({
+  network: { denies = [], failsAfterFirstStop = [] } = {},
+}: Pick<Story, 'network'>): boolean {
+  return ['dns', 'pod', 'api', 'resolver'].every((check) => [...denies, ...failsAfterFirstStop].includes(check))
 }

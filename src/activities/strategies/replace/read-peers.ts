@@ -1,6 +1,7 @@
 import { addedMachines } from '../../../core/model/record.ts'
 import { offerOfGroup } from '../../../core/offer/offer-of-group.ts'
 import { offerOf } from '../../../core/offer/offer-of-node.ts'
+import { givesUpTest } from '../../../core/offer/pod-checks.ts'
 import { isInService } from '../../../core/strategies/replace/replace-pool.ts'
 import { readFacts } from '../../cluster/facts.ts'
 import { defineStep } from '../../run/define-step.ts'
@@ -45,7 +46,7 @@ export const readPeers = defineStep<'readPeers', 'needsLease'>(
           step,
           testPod,
           peered.map(({ node }) => node),
-          spec.job?.undo !== undefined,
+          spec.job?.undo !== undefined || givesUpTest(spec.limits.mayLose),
         ))
     const peers = { ...shared, ...(test && { test }) }
     // The next rollout may have to verify a new node when all old nodes are gone.
