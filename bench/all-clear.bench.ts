@@ -1,10 +1,14 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { run } from '../scripts/cache.mjs'
+import { ROOT } from '../scripts/install.mjs'
 import { startSimulatedCluster } from '../simulation/cluster.ts'
 import { EXIT } from '../src/cli/output/exit-codes.ts'
 import { inParallel } from '../src/ports/in-parallel.ts'
 import { cleanCluster } from '../test/support/kubernetes/clean.ts'
 import { type ControlPlane, startControlPlane } from '../test/support/kubernetes/control-plane.ts'
-import { JudgedCluster } from './all-clear/judged-cluster.ts'
+import { waitUntil } from '../test/support/wait.ts'
+import { addRuntimeClass, JudgedCluster } from './all-clear/judged-cluster.ts'
 import { randomPools } from './all-clear/random-pools.ts'
 import { changedDefaults } from './changed-defaults.ts'
 import { chooseArchive } from './drain/archive.ts'
@@ -17,12 +21,18 @@ const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
 const { values } = parseArgs({ options: { from: text, seeds: text, tiny: flag, verbose: flag, archive: text } })
 const seeds =
   values.seeds?.split(',').map(Number) ??
-  Array.from({ length: sized({ full: 30, tiny: 1 }) }, (_, index) => Number(values.from ?? 14_100) + index)
+  Array.from({ length: sized({ full: 30, tiny: 1 }) }, (_, index) => Number(values.from ?? 15_000) + index)
 if (!seeds.every(Number.isInteger)) throw new Error('a seed is not an integer; write --from 100, or --seeds 7,12')
 
 const CONTROL_PLANES = 3
-/** The waits decide nothing here, because no pod crashes. */
-const SHORTER = changedDefaults('noderoll', ['--soak', '1s', '--ready-timeout', '40s'])
+/** No pod crashes here. As by default, a late agent needs less time than the limit of a start, and than the soak. */
+const SHORTER = changedDefaults('noderoll', {
+  usual: ['--soak', '1s', '--ready-timeout', '60s'],
+  withLateAgents: ['--soak', '15s', '--ready-timeout', '60s'],
+})
+/** Counts from noderoll's first list of the nodes. */
+const AGENT_MS = 15_000
+const SMALLEST_ROLE = ['--as', 'system:serviceaccount:kube-system:noderoll-drain']
 const OFFERINGS = [4, 8].map((cpu) => ({ name: `cpu${cpu}`, cpu, memoryMiB: 16_384 }))
 const ENDS: Readonly<Record<number, string>> = {
   [EXIT.done]: 'all_clears',
@@ -32,9 +42,7 @@ const ENDS: Readonly<Record<number, string>> = {
 }
 
 await chooseArchive(values.archive)
-const planes = await Promise.all(
-  seeds.slice(0, CONTROL_PLANES).map((seed) => startControlPlane({ name: `lab-${seed}` })),
-)
+const planes = await Promise.all(seeds.slice(0, CONTROL_PLANES).map(startPlane))
 const free = [...planes]
 try {
   const verdicts = await inParallel(seeds, planes.length, async (seed) => {
@@ -47,8 +55,23 @@ try {
   await Promise.all(planes.map((kube) => kube.stop()))
 }
 
+async function startPlane(seed: number): Promise<ControlPlane> {
+  const apiServerArgs = ['--enable-admission-plugins=ExtendedResourceToleration']
+  const kube = await startControlPlane({ name: `lab-${seed}`, apiServerArgs })
+  const files = ['records', 'drain', 'test-pod'].flatMap((name) => ['-f', `deploy/${name}.yaml`])
+  await run(kube.kubectl, ['--kubeconfig', await kube.kubeconfigFile(), 'apply', ...files], { cwd: ROOT })
+  await addRuntimeClass(kube.api)
+  return kube
+}
+
+async function afterFirstLook(kube: ControlPlane, mark: number): Promise<void> {
+  const looks = () => kube.audit.since(mark, (one) => one.userAgent.startsWith('noderoll') && one.resource === 'nodes')
+  await waitUntil(async () => (await looks()).length > 0, { for: 'noderoll', everyMs: 500, timeoutMs: 120_000 })
+  await sleep(AGENT_MS)
+}
+
 async function judge(kube: ControlPlane, seed: number): Promise<string> {
-  const { pools, workloads } = randomPools(seed)
+  const { pools, workloads, title, isAdmin } = randomPools(seed)
   const [old, fresh] = pools
   const options = { kubernetes: kube.accessOf('admin'), cluster: 'lab', control: 0, workers: 0, offerings: OFFERINGS }
   const simulated = await startSimulatedCluster(options)
@@ -60,14 +83,12 @@ async function judge(kube: ControlPlane, seed: number): Promise<string> {
     await cluster.addPool(fresh)
     await cluster.pending()
 
-    const { code, stdout } = await timed(kube, 'noderoll', [
-      'drain',
-      '-l',
-      'pool=old',
-      '--to',
-      'pool=new',
-      '--yes',
-      ...SHORTER,
+    const isLate = [fresh.agent, fresh.driver].includes('late')
+    const move = ['drain', '-l', 'pool=old', '--to', 'pool=new', '--yes', ...(isAdmin ? [] : SMALLEST_ROLE)]
+    const mark = await kube.audit.mark()
+    const [{ code, stdout }] = await Promise.all([
+      timed(kube, 'noderoll', [...move, ...SHORTER[isLate ? 'withLateAgents' : 'usual']]),
+      isLate && afterFirstLook(kube, mark).then(() => cluster.finishStart(fresh)),
     ])
     const end = ENDS[code ?? -1]
     if (end === undefined) throw new Error(`seed ${seed} has ended with exit code ${code}:\n${stdout}`)
@@ -87,7 +108,9 @@ async function judge(kube: ControlPlane, seed: number): Promise<string> {
     const shapes = workloads.map(({ name, kind, replicas, shape }) => `  ${name}: ${kind}, ${replicas} pods, ${shape}`)
     const waiting = pending.map((name) => `Pending: ${name}: ${cluster.reasons.get(name)}`)
     const details = [JSON.stringify(fresh), ...shapes, ...waiting, stdout]
-    console.error([`seed ${seed}: ${verdict}`, ...(isRight && code !== EXIT.failed ? [] : details)].join('\n'))
+    console.error(
+      [`seed ${seed} (${title}): ${verdict}`, ...(isRight && code !== EXIT.failed ? [] : details)].join('\n'),
+    )
     return verdict
   } finally {
     await simulated.close()

@@ -5,11 +5,23 @@ import type { KubeApi, KubeObject } from '../../simulation/kube-api.ts'
 import { isReady, type PodObject } from '../../simulation/kubelets/pod-object.ts'
 import { waitUntil } from '../../test/support/wait.ts'
 import { CLAIMS, NODES, PODS } from '../check/objects.ts'
-import { GPU, type Pool, type Workload, ZONE } from './random-pools.ts'
+import { DISK_GIB, DRIVER, GPU, HUGE_PAGES, PAGES_MIB, type Pool, SANDBOX, type Workload, ZONE } from './pools.ts'
+import { TOLERATIONS } from './random-needs.ts'
 
 const BATCH = '/apis/batch/v1/namespaces/default'
+const CSI_NODES = '/apis/storage.k8s.io/v1/csinodes'
+const STARTING = 'example.com/starting'
+/** Pods can request this share of a simulated root disk. */
+const USABLE_DISK = 0.86
 /** The scheduler tries a Pending pod again after a back-off. */
 const QUIET_MS = { usual: 1_000, withPending: 5_000 }
+
+export async function addRuntimeClass(api: KubeApi): Promise<void> {
+  await api.ok('POST', '/apis/node.k8s.io/v1/runtimeclasses', {
+    ...{ metadata: { name: SANDBOX }, handler: 'runsc', overhead: { podFixed: { cpu: '1' } } },
+    scheduling: { nodeSelector: { [SANDBOX]: 'true' }, tolerations: TOLERATIONS },
+  })
+}
 
 export class JudgedCluster {
   /** Why the scheduler has last left a pod of an app Pending. */
@@ -22,23 +34,43 @@ export class JudgedCluster {
     this.#cluster = cluster
   }
 
-  async addPool({ name: pool, nodes, cpu, zones, hasGpu, team }: Pool): Promise<void> {
+  async addPool({ name: pool, nodes, cpu, zones, offers, taints, hasSandbox, agent, driver }: Pool): Promise<void> {
     const { cloud, kubelets, name: cluster } = this.#cluster
+    const labels = { pool, 'example.com/nodegroup': pool, [SANDBOX]: `${hasSandbox}` }
+    const nodeTaints = Object.entries({ ...taints, ...(agent && { [STARTING]: 'true' }) }).map(
+      ([key, value]) => ({ key, value, effect: 'NoSchedule' }) as const,
+    )
+    const size = { offering: `cpu${cpu}`, rootDiskGiB: Math.ceil((offers['disk space'] * DISK_GIB) / USABLE_DISK) }
     for (const [at, name] of nodes.entries()) {
-      const nodeLabels = { pool, 'example.com/nodegroup': pool, [ZONE]: `zone-${at % zones}` }
-      const nodeTaints = team ? [{ key: 'team', value: team, effect: 'NoSchedule' } as const] : []
-      cloud.addMachine({ cluster, name, type: 'worker', offering: `cpu${cpu}`, nodeLabels, nodeTaints })
+      const nodeLabels = { ...labels, [ZONE]: `zone-${at % zones}` }
+      cloud.addMachine({ cluster, name, type: 'worker', ...size, nodeLabels, nodeTaints })
     }
     await kubelets.untilReady([...nodes])
-    const status = { capacity: { [GPU]: '4' }, allocatable: { [GPU]: '4' } }
-    for (const name of hasGpu ? nodes : []) await this.#api.ok('PATCH', `${NODES}/${name}/status`, { status })
+    for (const name of nodes) {
+      await this.#offer(name, { [HUGE_PAGES]: `${offers['huge pages'] * PAGES_MIB}Mi` })
+      if (!driver) await this.#offer(name, { [GPU]: `${offers.GPUs}` })
+      const drivers = [{ name: DRIVER, nodeID: name, allocatable: { count: offers['attached disks'] } }]
+      await this.#api.ok('POST', CSI_NODES, { metadata: { name }, spec: { drivers } })
+      const annotations = { 'csi.volume.kubernetes.io/nodeid': JSON.stringify({ [DRIVER]: name }) }
+      await this.#api.ok('PATCH', `${NODES}/${name}`, { metadata: { annotations } })
+    }
     await waitUntil(async () => !JSON.stringify(await this.#api.list(NODES)).includes('not-ready'), {
       for: 'the nodes',
     })
   }
 
-  async addWorkload({ name, kind, replicas, pod, hasVolume }: Workload): Promise<void> {
-    if (hasVolume) await this.#addVolume(name)
+  /** Does the work of the agents that are late. */
+  async finishStart({ nodes, offers, agent, driver }: Pool): Promise<void> {
+    for (const name of driver === 'late' ? nodes : []) await this.#offer(name, { [GPU]: `${offers.GPUs}` })
+    for (const name of agent === 'late' ? nodes : []) {
+      const { spec } = await this.#api.ok('GET', `${NODES}/${name}`)
+      const taints = spec.taints.filter(({ key }: { key: string }) => key !== STARTING)
+      await this.#api.ok('PATCH', `${NODES}/${name}`, { spec: { taints } })
+    }
+  }
+
+  async addWorkload({ name, kind, replicas, pod, volumes }: Workload): Promise<void> {
+    for (const [claim, type] of Object.entries(volumes)) await this.#addVolume(claim, type === 'zonal')
     const [metadata, labels] = [{ name }, { app: name }]
     const job = { template: { metadata: { labels }, spec: { ...pod, restartPolicy: 'Never' } } }
     const deployment = { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } }
@@ -87,6 +119,9 @@ export class JudgedCluster {
 
   /** Starts one pod of each workload that has none, one after the other. Returns those that stay Pending. */
   async pendingOfTemplates(workloads: readonly Workload[]): Promise<string[]> {
+    // A running Job ends, and then frees its room.
+    await this.#api.ok('DELETE', `${BATCH}/jobs?propagationPolicy=Background`)
+    await this.#api.ok('DELETE', `${PODS}?labelSelector=job-name&gracePeriodSeconds=0`)
     const found: string[] = []
     for (const { name, pod } of workloads.filter(({ replicas }) => replicas === 0)) {
       await this.#api.ok('POST', PODS, { metadata: { name, labels: { app: name } }, spec: pod })
@@ -94,6 +129,10 @@ export class JudgedCluster {
       await this.#api.ok('DELETE', `${PODS}/${name}?gracePeriodSeconds=0`)
     }
     return found
+  }
+
+  async #offer(node: string, capacity: object): Promise<void> {
+    await this.#api.ok('PATCH', `${NODES}/${node}/status`, { status: { capacity, allocatable: capacity } })
   }
 
   async #pods(): Promise<KubeObject[]> {
@@ -116,10 +155,11 @@ export class JudgedCluster {
     await waitUntil(areBack, { for: 'the pods of the Jobs', everyMs: 500, timeoutMs: 180_000 })
   }
 
-  async #addVolume(name: string): Promise<void> {
+  async #addVolume(name: string, isZonal: boolean): Promise<void> {
     const shared = { accessModes: ['ReadWriteOnce'], storageClassName: 'by-hand' }
     const nodeSelectorTerms = [{ matchExpressions: [{ key: ZONE, operator: 'In', values: ['zone-2'] }] }]
-    const source = { nfs: { server: 'files.example', path: '/' }, nodeAffinity: { required: { nodeSelectorTerms } } }
+    const zonal = { nfs: { server: 'files.example', path: '/' }, nodeAffinity: { required: { nodeSelectorTerms } } }
+    const source = isZonal ? zonal : { csi: { driver: DRIVER, volumeHandle: name } }
     const spec = { ...shared, ...source, capacity: { storage: 1 } }
     await this.#api.ok('POST', '/api/v1/persistentvolumes', { metadata: { name }, spec })
     const metadata = { name, annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } }
