@@ -183,13 +183,13 @@ export const ADMITTING_CLUSTERS: Readonly<Record<string, DefaultCluster>> = {
           '/var/lib/kubelet/pod-resources',
           '/dev',
           '/proc',
-          '/home/kubernetes/bin/nvidia',
+          '/home/kubernetes',
           '/etc/nvidia',
         ],
       }),
       agent('kube-system/nvidia-driver-installer', {
         pod: WITH_GPU,
-        hostPaths: ['/', '/dev', '/home/kubernetes/bin/nvidia', '/var/lib/cos-tools', '/etc/nvidia'],
+        hostPaths: ['/', '/dev', '/home/kubernetes', '/var/lib/cos-tools', '/etc/nvidia'],
       }),
       // Only admission gives these two their toleration.
       deployment('models/serving', { replicas: 2, container: ASKS_GPU }),

@@ -9,7 +9,8 @@ it.each([
   ['use drainNodes.autoscaler: true, if one adds nodes', 'use --autoscaler, if one adds nodes'],
   ['acceptDataLoss allows that', '--accept-data-loss allows that'],
   ['set verify.testPod.image', 'set --test-image'],
-  ['set verify.testPod.namespace', 'set verify.testPod.namespace (in a spec for -f)'],
+  ['set verify.testPod.namespace', 'set --test-namespace'],
+  ['set verify.testPod to false', 'add --may-lose test-pod/start'],
   ['select it in workloads.skip', 'select it in workloads.skip (in a spec for -f)'],
 ])('the command names the option in "%s"', (text, expected) => {
   expect(inDrainOptions(text)).toBe(expected)
