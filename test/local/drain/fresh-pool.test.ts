@@ -20,7 +20,7 @@ describeRollout('noderoll drain to a pool with a start-up taint', {}, (bed) => {
     await move.said('w-4 cannot run Deployment default/web yet')
     expect(await cordonedNodes(bed)).toEqual([])
     await taint(null)
-    const { code, stdout, stderr } = await move.ended
+    const { code, stderr } = await move.ended
 
     expect([plan.code, plan.text]).toEqual([0, expect.stringMatching(/may still be starting.*agent-not-ready/)])
     expect([code, await nodesOf(bed, 'web')], stderr).toEqual([0, ['w-3', 'w-4']])
