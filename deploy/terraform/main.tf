@@ -16,13 +16,23 @@ locals {
     ["--selector=${var.nodes}", "--to=${var.to}", "--take-over-silent", "--yes"],
     [for name, value in { kubeconfig = local.kubeconfig, context = var.context, soak = var.soak } : "--${name}=${value}" if value != null],
   )
-  facts = { id = terraform_data.added.id, replaces = lookup(var.replaces, local.name, null) }
-  apply = "${plantimestamp()} ${var.pool.id}"
+  facts      = { id = terraform_data.added.id, replaces = lookup(var.replaces, local.name, null) }
+  apply      = "${plantimestamp()} ${var.pool.id}"
+  first_plan = terraform_data.first_pool.input == var.pool.id ? terraform_data.added.input : null
 }
 
 # Remembers the first plan, also if its apply fails. A pool that is older replaces no other.
 resource "terraform_data" "added" {
   input = plantimestamp()
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
+# The time above proves nothing about a later pool.
+resource "terraform_data" "first_pool" {
+  input = var.pool.id
 
   lifecycle {
     ignore_changes = [input]
@@ -56,7 +66,7 @@ resource "terraform_data" "first" {
   }
 
   provisioner "local-exec" {
-    interpreter = concat(local.noderoll, ["--terraform=${jsonencode(merge(local.facts, { firstPlan = terraform_data.added.input }))}"])
+    interpreter = concat(local.noderoll, ["--terraform=${jsonencode(merge(local.facts, { firstPlan = local.first_plan }))}"])
     command     = "noderoll drain --to ${var.to}"
     quiet       = true
   }
@@ -72,6 +82,11 @@ resource "terraform_data" "nodes" {
   }
 }
 
+# An apply can create a pool, and fail before the move. A revert to the old pool must then move, too.
+resource "terraform_data" "to" {
+  input = var.to
+}
+
 resource "terraform_data" "move" {
   triggers_replace = var.pool.id
   input            = plantimestamp()
@@ -80,6 +95,7 @@ resource "terraform_data" "move" {
     # This gives the pool the same order, and makes its deletion wait for the move.
     create_before_destroy = true
     ignore_changes        = [input]
+    replace_triggered_by  = [terraform_data.to]
 
     precondition {
       condition     = terraform_data.nodes.input == var.nodes

@@ -1,5 +1,5 @@
 import type { Lock } from '../core/cluster/lock.ts'
-import type { ClusterRecord } from '../core/model/record.ts'
+import type { ClusterRecord, PoolsOfModule } from '../core/model/record.ts'
 import type { Deadline } from './deadline.ts'
 
 export interface Versioned<T> {
@@ -7,6 +7,8 @@ export interface Versioned<T> {
   /** The resource version, or null if the object does not exist yet. A write with version null creates the object. */
   readonly version: string | null
 }
+
+export type Modules = Readonly<Record<string, PoolsOfModule>>
 
 /** The content of the cluster's Lease. `holder` is null if no rollout holds the lock. */
 export interface LeaseRecord extends Lock {
@@ -25,6 +27,11 @@ export interface Records {
    */
   read(signal: Deadline): Promise<Versioned<ClusterRecord>>
   write(record: ClusterRecord, version: string | null, signal: Deadline): Promise<Versioned<ClusterRecord>>
+  /** The pools of each Terraform module, by its id. */
+  readonly terraform: {
+    read(signal: Deadline): Promise<Versioned<Modules>>
+    write(modules: Modules, version: string | null, signal: Deadline): Promise<unknown>
+  }
   lease(signal: Deadline): Promise<Versioned<LeaseRecord>>
   writeLease(lease: LeaseRecord, version: string | null, signal: Deadline): Promise<Versioned<LeaseRecord>>
   /** Stores when a patch has last succeeded, for monitoring. No rollout reads it. */

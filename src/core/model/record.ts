@@ -186,3 +186,11 @@ export function addedMachines(groups: ClusterRecord['groups'], machines: readonl
   )
   return new Set(added.map(({ id }) => id))
 }
+
+/** What the cluster knows of one Terraform module. Each pool is the label that names it, such as `pool=web-1`. */
+export interface PoolsOfModule {
+  /** The pool of its last apply that has succeeded. */
+  readonly settled?: string | undefined
+  /** The pools of the applies that have failed since. */
+  readonly tried?: readonly string[] | undefined
+}

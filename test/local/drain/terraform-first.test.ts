@@ -10,7 +10,6 @@ import { place } from '../../support/rollout/placed-pods.ts'
 import { startPoolBed } from '../../support/terraform/pool-bed.ts'
 
 const RELEASE = '65650164'
-const hasRelease = await isInHistory(RELEASE)
 const ended = (code: number, pools: string[], words: RegExp) => ({ code, pools, text: expect.stringMatching(words) })
 
 describeRollout('the first apply of the Terraform module', {}, (bed) => {
@@ -28,7 +27,13 @@ describeRollout('the first apply of the Terraform module', {}, (bed) => {
 
     expect(await apply('red', { replaces: { red: ['blue'] } })).toEqual(ended(0, ['red'], /from 4 nodes/))
     expect(await nodesOf(bed, 'web')).toEqual([expect.stringMatching(/^red-/)])
-    expect(JSON.stringify(await bed.nodes())).not.toContain('unfinished-move')
+  })
+
+  it('keeps the first pool of a new cluster, if its apply has failed before noderoll', async () => {
+    const { apply } = await startPoolBed(bed, { blue: null })
+    expect(await apply('blue', { context: 'missing' })).toEqual(ended(1, ['blue'], /has no context/))
+
+    expect(await apply('green')).toEqual(ended(1, ['blue', 'green'], /may replace another pool/))
   })
 
   it('moves nothing for an existing pool, or beside one, and names a pool that has the same label', async () => {
@@ -61,7 +66,8 @@ describeRollout('the first apply of the Terraform module', {}, (bed) => {
     expect(await nodesOf(bed, 'web')).toEqual([expect.stringMatching(/^blue-/)])
   })
 
-  it.runIf(hasRelease)('replaces nothing after an upgrade from 0.14.0', async () => {
+  it('replaces nothing after an upgrade from 0.14.0', async ({ skip }) => {
+    if (!(await isInHistory(RELEASE))) skip(`the git history does not contain ${RELEASE}; run git fetch --unshallow`)
     const { apply, createEarlier, write, run, commands } = await startPoolBed(bed)
     await runCommand('git', ['archive', '-o', join(commands.folder, 'old.tar'), `${RELEASE}:deploy/terraform`], {
       cwd: ROOT,
@@ -71,7 +77,7 @@ describeRollout('the first apply of the Terraform module', {}, (bed) => {
 
     await write({ pool: { name: 'blue', move: {} } })
 
-    expect((await run('plan')).stdout).toContain('2 to add, 0 to change, 0 to destroy')
+    expect((await run('plan')).stdout).toContain('4 to add, 0 to change, 0 to destroy')
     expect(await apply('blue')).toEqual(ended(0, ['blue'], /blue is older than the module/))
     expect(await apply('green')).toEqual(ended(0, ['green'], /from 2 nodes of pool=blue/))
   })

@@ -26,7 +26,7 @@ describeRollout('a later apply of the Terraform module', {}, (bed) => {
     expect([...(await nodesOf(bed, 'web')), ...(await nodesOf(bed, 'cart'))].join()).toMatch(/^red-\d,red-\d$/)
   })
 
-  it('asks if no old pool has the label, or if a further pool has got it', async () => {
+  it('knows the old pool without its label, and asks if a further pool has got that', async () => {
     const { applyAll } = await startPoolBed(bed, { spot: null })
     const apply = (name: string, move = {}) => applyAll({ pool: { name, move }, spot: { name: 'spot' } })
     await apply('blue')
@@ -34,16 +34,25 @@ describeRollout('a later apply of the Terraform module', {}, (bed) => {
     await Promise.all(['blue-1', 'blue-2'].map(unlabel))
     const all = ['blue', 'green', 'spot']
 
-    expect(await apply('green')).toEqual(ended(1, all, /no old pool has a node with role=web/))
-    await labelNodes(bed, ['blue-1', 'spot-1'], { role: 'web' })
-    expect(await apply('green')).toEqual(ended(1, all, /role=web also matches blue, spot/))
+    await labelNodes(bed, ['spot-1'], { role: 'web' })
+    expect(await apply('green')).toEqual(ended(1, all, /role=web also matches spot.*will empty blue/))
     expect(await cordonedNodes(bed)).toEqual([])
 
-    expect(await apply('green', { replaces: { green: ['blue'] } })).toEqual(ended(0, ['green', 'spot'], /no fault/))
+    expect(await apply('green', { replaces: { green: [] } })).toEqual(ended(0, ['green', 'spot'], /no fault/))
     expect([await cordonedNodes(bed), (await nodesOf(bed, 'web')).join()]).toEqual([
       [],
       expect.stringMatching(/^(green|spot)-/),
     ])
+  })
+
+  it('has nothing to move for the same pool, or after a pool without nodes', async () => {
+    const { apply } = await startPoolBed(bed)
+    await apply('blue')
+    const again = '-replace=module.move.terraform_data.move'
+
+    expect(await apply('blue', {}, again)).toEqual(ended(0, ['blue'], /nothing to move: the pool is still blue/))
+    for (const node of ['blue-1', 'blue-2']) await bed.kube.api.ok('DELETE', `/api/v1/nodes/${node}`)
+    expect(await apply('green')).toEqual(ended(0, ['green'], /nothing to move: pool=blue has no node/))
   })
 
   it('replaces three pools at once, and says what to add to the options after a doubt', async () => {

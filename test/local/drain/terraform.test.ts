@@ -112,32 +112,48 @@ describeRollout('the Terraform module', {}, (bed) => {
     expect(await apply('green', 'false')).toEqual([0, 'green'])
   })
 
-  it.each([
-    ['eks', '20261215', '20270105', true],
-    ['gke', 'web-1', 'web-2', false],
-    ['aks', 'web1', 'web2', true],
-  ])('makes the old pool wait in the example for %s of its guide', async (cloud, old, next, waitsAtFirst) => {
+  /** Returns a function that applies an example of the guide, with another name for its pool. */
+  async function exampleFor(cloud: string, written: string) {
     const [{ commands }, tofu] = [await drainShell(bed), await ensureOpenTofu()]
     const example = (await guideExamples()).find((text) => text.includes(`module "${cloud}"`)) ?? ''
-    const standIn = example.replace(
-      /source .*\n.*version .*/,
-      `source = "${join(process.cwd(), 'test/fixtures/terraform-modules', cloud)}"`,
-    )
-    const apply = async (name: string, program?: string) => {
+    const mock = `source = "${join(process.cwd(), 'test/fixtures/terraform-modules', cloud)}"`
+    return async (name: string, program?: string) => {
       const move = `source = "${join(process.cwd(), 'deploy/terraform')}"\nprogram = ["${program}"]`
-      const [pools = '', module] = standIn.replaceAll(old, name).split('module "move"')
+      const [pools = '', module] = example
+        .replace(/source .*\n.*version .*/, mock)
+        .replaceAll(written, name)
+        .split('module "move"')
       await commands.file('main.tf', program ? `${pools}module "move"${module?.replace(/source .*/, move)}` : pools)
       await commands.runProgram(tofu, ['init'])
       const { code } = await commands.runProgram(tofu, APPLY)
       return [code, (await poolsInState(commands.folder)).length]
     }
-    expect(await apply(old)).toEqual([0, 1])
-    if (!waitsAtFirst) await apply(old, 'true')
+  }
+
+  it.each([
+    ['eks', '20261215', '20270105', undefined],
+    ['gke', 'web-1', 'web-2', 'true'],
+    ['aks', 'web1', 'web2', undefined],
+  ])('makes the old pool wait in the example for %s of its guide', async (cloud, old, next, firstProgram) => {
+    const apply = await exampleFor(cloud, old)
+    expect([await apply(old), await apply(old, firstProgram)]).toEqual([
+      [0, 1],
+      [0, 1],
+    ])
 
     expect(await apply(next, 'false')).toEqual([1, 2])
     expect(await apply(next, 'true')).toEqual([0, 1])
     await sleep(1_000)
     expect(await apply(old, 'false')).toEqual([1, 2])
+  })
+
+  it('makes a revert wait in its guide for gke, if the apply has ended before the move', async () => {
+    const apply = await exampleFor('gke', 'web-1')
+    await apply('web-1', 'true')
+    await sleep(1_000)
+    expect(await apply('web-broken', 'true')).toEqual([1, 2])
+
+    expect(await apply('web-1', 'false')).toEqual([1, 2])
   })
 
   it('and the examples of its guide have the format of OpenTofu', async () => {

@@ -1,11 +1,12 @@
 import { z } from 'zod'
 import type { ClusterRecord } from '../../../core/model/record.ts'
-import type { Records } from '../../../ports/records.ts'
+import { PortError } from '../../../ports/errors.ts'
+import type { Modules, Records } from '../../../ports/records.ts'
 import type { KubernetesApi } from '../client/api.ts'
 import { dataOfDrains, drainRecordOf } from './drain-data.ts'
 import { writeLastPatch } from './last-patch.ts'
 import { LEASE } from './lease.ts'
-import { type Data, dataOf, recordOf } from './record-data.ts'
+import { type Data, dataOf, json, recordOf, VERSION } from './record-data.ts'
 import { type Kind, STORED_METADATA, StoredObject } from './stored-object.ts'
 
 const CONFIG_MAP: Kind<{ data?: Data | null | undefined }, ClusterRecord> = {
@@ -23,6 +24,18 @@ const DRAINS: typeof CONFIG_MAP = {
   fieldsFor: (record, found) => ({ data: dataOfDrains(record, found?.data ?? {}) }),
 }
 
+const MODULES = json(z.record(z.string(), z.object({ settled: z.string(), tried: z.array(z.string()) }).partial()))
+
+const TERRAFORM: Kind<{ data?: Data | null | undefined }, Modules> = {
+  ...CONFIG_MAP,
+  valueIn: (found, where) => {
+    const { data } = MODULES.safeParse(found?.data?.terraform ?? '{}')
+    if (data === undefined) throw new PortError('refused', `${where} has an invalid key terraform; remove that key`)
+    return data
+  },
+  fieldsFor: (modules, found) => ({ data: { version: VERSION, ...found?.data, terraform: JSON.stringify(modules) } }),
+}
+
 /** Implements the `Records` port with the ConfigMap `noderoll` and the Lease `noderoll` in `namespace`. */
 export function kubernetesRecords(
   api: KubernetesApi,
@@ -34,6 +47,7 @@ export function kubernetesRecords(
   return {
     read: (signal) => record.read(signal),
     write: (value, version, signal) => record.write(value, version, signal),
+    terraform: new StoredObject(api, TERRAFORM, namespace),
     writeLastPatch: (atMs, signal) => writeLastPatch(api, namespace, atMs, signal),
     lease: (signal) => lease.read(signal),
     writeLease: (value, version, signal) => lease.write(value, version, signal),
