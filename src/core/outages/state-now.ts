@@ -18,21 +18,24 @@ export interface Census {
   /** The workloads whose controllers noderoll can read. Only a controller shows a workload that has no pod at all. */
   readonly listed: readonly { readonly id: WorkloadId; readonly wanted: number }[]
   readonly pods: readonly PodRecord[]
-  /** The nodes that are Ready, and whose machines are not off. A pod on any other can still look Ready. */
-  readonly running: ReadonlySet<string>
+  /** For each node, whether it is Ready, and its machine is not off. A pod on any other can still look Ready. */
+  readonly running: ReadonlyMap<string, boolean>
 }
 
-export function runningNodes(nodes: readonly NodeRecord[], members: readonly PooledMachine[]): Set<string> {
+export function runningNodes(nodes: readonly NodeRecord[], members: readonly PooledMachine[]): Census['running'] {
   const off = new Set(members.flatMap(({ machine, node }) => (machine.power === 'stopped' ? node?.name : [])))
-  return new Set(nodes.flatMap(({ name, ready }) => (ready === 'ready' && !off.has(name) ? name : [])))
+  return new Map(nodes.map(({ name, ready }) => [name, ready === 'ready' && !off.has(name)]))
 }
 
 /** Returns each workload that wants a pod, and has none that serves. */
 export function downIn({ listed, pods, running }: Census): WorkloadId[] {
-  const isUp = (pod: PodRecord): boolean => isPlaceholder(pod) || (isServing(pod) && running.has(pod.nodeName ?? ''))
+  const runs = ({ nodeName }: PodRecord): boolean => running.get(nodeName ?? '') === true
+  const isUp = (pod: PodRecord): boolean => isPlaceholder(pod) || (isServing(pod) && runs(pod))
+  // Kubernetes removes the pods of a deleted Node only after a while.
+  const isOrphan = (pod: PodRecord): boolean =>
+    belongsToNode(pod) && pod.nodeName !== null && !running.has(pod.nodeName)
   // An operator may have removed a pod on purpose, unless the pod's node is dead.
-  const isWanted = (pod: PodRecord): boolean =>
-    !isFinished(pod) && (!pod.terminating || !running.has(pod.nodeName ?? ''))
+  const isWanted = (pod: PodRecord): boolean => !isFinished(pod) && !isOrphan(pod) && (!pod.terminating || !runs(pod))
   const unlisted = pods.flatMap((pod) => (isWanted(pod) && servedWorkload(pod)) || []).filter(isShownByPods)
   const up = new Set(pods.filter(isUp).map(servedWorkload))
   return union(
