@@ -13,6 +13,13 @@ const UNCHECKED: Finding = warning(
   'Add this rule to its ClusterRole: {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}',
 )
 
+const NO_LIMITS: Finding = warning(
+  'diskLimitsUnchecked',
+  'cluster',
+  'noderoll assumes that a node can attach any number of disks, because it may not list CSINodes',
+  'Add this rule to its ClusterRole: {apiGroups: [storage.k8s.io], resources: [csinodes], verbs: [list]}',
+)
+
 export interface VolumeReader {
   readonly unchecked: readonly Finding[]
   /** Returns the pods with what can tie them to a node: their volumes, and their devices. */
@@ -33,6 +40,7 @@ export function volumeReader({ connections, attempt }: Step): VolumeReader {
         unchecked.push(UNCHECKED)
         return []
       })
+      if (unchecked.length === 0 && volumes.some((one) => one.hasUnknownLimit)) unchecked.push(NO_LIMITS)
       return withVolumes(pods, volumes)
     },
   }

@@ -17,6 +17,8 @@ export interface VolumeRecord extends PodVolume {
   readonly claim: { readonly namespace: string; readonly name: string } | null
   /** True if the volume has a claim, or if Kubernetes retains its data after the deletion of its claim. */
   readonly holdsData: boolean
+  /** Set if noderoll may not read how many disks of its driver a node can attach. */
+  readonly hasUnknownLimit?: true
   /** Set if the claim was deleted. A new claim can have the same name. */
   readonly isReleased?: true
 }

@@ -19,7 +19,8 @@ export async function listVolumes(api: KubernetesApi, signal: AbortSignal): Prom
   const { items: volumes } = await list(api, VOLUMES, readVolume, signal)
   if (volumes.every(({ driver }) => driver === undefined)) return volumes
   const reading = list(api, CSI_NODES, (item) => understood(item, CSI_NODE, CSI_NODES.doing), signal)
-  const { items: nodes } = await unlessForbidden(reading, () => ({ items: [] }))
+  const nodes = (await unlessForbidden(reading, () => null))?.items
+  if (nodes === undefined) return volumes.map((one) => (one.driver ? { ...one, hasUnknownLimit: true } : one))
   const disksOf = (driver: string): Disks => ({
     resource: `disks of ${driver}`,
     limits: new Map(
