@@ -66,4 +66,12 @@ describe('a move', () => {
   ])('gets its all-clear with %s', async (_, has, apps, fields) => {
     expect(await move(has, apps, fields)).toMatchObject([{ verdict: 'all-clear' }])
   })
+
+  it('says in its plan that it may not read how many disks a node attaches', async () => {
+    const codesOf = async (fields = {}) =>
+      (await move({ disks: 5 }, TEN_DBS, fields))[0].plan?.findings.map(({ code }) => code)
+
+    expect(await codesOf({ forbidden: ['csinodes'] })).toContain('diskLimitsUnchecked')
+    expect(await codesOf()).not.toContain('diskLimitsUnchecked')
+  })
 })
