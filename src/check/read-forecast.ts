@@ -3,6 +3,7 @@ import { readDeletedClaims } from '../activities/data/deleted-claims.ts'
 import { moveObstacles } from '../activities/drain/move-obstacles.ts'
 import { existingDaemonSets } from '../activities/plan/daemon-sets.ts'
 import { admitTemplates, tryEvictions, trySuccessors } from '../activities/plan/dry-runs.ts'
+import { readGoodRuns } from '../activities/plan/read-move.ts'
 import type { Reading } from '../activities/run/reading.ts'
 import { withLastRuns } from '../activities/workloads/read-last-runs.ts'
 import { READS_AT_ONCE } from '../activities/workloads/workload-reader.ts'
@@ -15,6 +16,7 @@ import type { CheckReport } from '../core/check/report.ts'
 import { coversNamespace } from '../core/check/scope.ts'
 import { type TwoDrains, tryBothDrains } from '../core/check/two-drains.ts'
 import { matches, rolesIn } from '../core/cluster/drain-roles.ts'
+import { type JobRun, runOf } from '../core/drain/job-runs.ts'
 import { asReturned, withListedDevices, withVolumes } from '../core/drain/ties.ts'
 import { endsWith } from '../core/forecast/deleted-claims.ts'
 import { nodesDuring } from '../core/forecast/future-nodes.ts'
@@ -22,9 +24,12 @@ import { withHiddenRules } from '../core/forecast/hidden-rules.ts'
 import { holdsDiskOfVm } from '../core/forecast/impact.ts'
 import { isEvicted, SAME_SIZE } from '../core/forecast/impact-facts.ts'
 import { mayKeepPods } from '../core/forecast/kept-pods.ts'
-import { whyStarting } from '../core/forecast/starting-nodes.ts'
+import { withRuns } from '../core/forecast/new-nodes.ts'
+import { withNextNeeds } from '../core/forecast/next-needs.ts'
+import { freshAmong, whyStarting } from '../core/forecast/starting-nodes.ts'
 import { movableWorkloads } from '../core/forecast/surges.ts'
 import type { PodRecord } from '../core/model/pods.ts'
+import { withoutPauses } from '../core/time/pausable.ts'
 import { type Count, countOf } from '../core/workloads/count.ts'
 import { WHOLE } from '../core/workloads/past.ts'
 import { timingOf } from '../core/workloads/pod-health.ts'
@@ -47,7 +52,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const [rights, given, { to }] = [new Rights(), drainOf(asked), asked]
   const cluster = rights.guard(kubernetesCluster(api))
   const reading: Reading = { connections: { cluster }, attempt: { signal } }
-  const [known, listed, budgets, found] = await Promise.all([
+  const [known, { listed, ended }, budgets, found] = await Promise.all([
     rights.read('nodes', () => cluster.nodes(signal), null),
     readPods(reading),
     rights.read('poddisruptionbudgets', () => cluster.budgets(null, signal), []),
@@ -67,13 +72,12 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
   const pods = withHiddenRules(withVolumes(withListedDevices(runs, nodes), volumes), nodes, workloads)
 
   const [byName, lookup] = [new Map(nodes.map((node) => [node.name, node])), new ListedPods(pods)]
-  const selection = { ...given, starting: whyStarting(rolesIn(nodes, given), lookup, DEFAULT_POLICY, Date.now()) }
   const wanted =
-    (await selectedNodes(api, asked.context, selection, known && [...byName.keys()], signal)) ??
+    (await selectedNodes(api, asked.context, given, known && [...byName.keys()], signal)) ??
     known?.flatMap((node) => (isReserved(node, lookup) ? [] : node.name)) ??
     [...new Set(pods.flatMap(({ nodeName }) => nodeName ?? []))].sort()
   const virtual = new Set(nodes.filter(isVirtual).map(({ name }) => name))
-  const isNew = new Set(selection.names ? [] : nodes.filter(matches(to)).map(({ name }) => name))
+  const isNew = new Set(given.names ? [] : nodes.filter(matches(to)).map(({ name }) => name))
   const names = wanted.filter((name) => !virtual.has(name) && !isNew.has(name))
   // A drain does not repair a node, so the trial must not give pods to it afterwards.
   const working = names.filter((name) => (byName.get(name)?.ready ?? 'ready') === 'ready')
@@ -81,6 +85,13 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
 
   const policy = { ...toDrainPolicy(drain.parse({})), isUnavoidable: true } as const
   const daemonSets = await existingDaemonSets(reading, pods)
+  const read = to === undefined ? [] : await cluster.podTemplates(signal)
+  const templates = read && asked.isDryRun ? await admitTemplates(reading, read, DRY_RUN_SECONDS) : read
+  const goodRuns = await readGoodRuns(reading, templates, withRuns({}, ended, nodes.filter(matches(to))))
+  const reads = { templates: templates ?? [], volumes, goodRuns, isDryRun: asked.isDryRun }
+  const fresh = freshAmong(rolesIn(nodes, given).targets, DEFAULT_POLICY.timeoutSeconds, Date.now())
+  const starting = whyStarting({ ...reads, drain: given, nodes, pods, policy, workloads: DEFAULT_POLICY }, fresh)
+  const selection = { ...given, starting: withoutPauses(starting) }
   const during = to === undefined ? nodes : nodesDuring(selection, nodes)
   const facts = {
     nodes: during,
@@ -103,20 +114,17 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
     ? pods.filter((pod) => isEvicted(pod, facts) && coversNamespace(asked, pod.namespace))
     : []
   const admissible = toTry.filter((pod) => !refused.has(workloadOf(pod) ?? ''))
-  const { denials, ...newPods } = await trySuccessors(reading, admissible, DRY_RUN_SECONDS)
+  const { denials, successors, ...newPods } = await trySuccessors(reading, admissible, DRY_RUN_SECONDS)
   const { denials: deniedEvictions, ...evictions } = await tryEvictions(reading, toTry, DRY_RUN_SECONDS)
 
-  const all = { ...facts, ...obstacles, deletedClaims, denials }
+  const all = { ...facts, ...obstacles, pods: withNextNeeds(facts, successors), deletedClaims, denials }
   const trying = tryBothDrains(all, rights.denied, asked.autoscaler && to === undefined)
   let tried = trying.next()
   for (; !tried.done; tried = trying.next()) await nextTurn()
   const chosen = names.flatMap((name) => byName.get(name) ?? [])
   const counts = await readCounts(reading, tried.value, refused, rights)
-  const read = to === undefined ? [] : await cluster.podTemplates(signal)
-  const templates = read && asked.isDryRun ? await admitTemplates(reading, read, DRY_RUN_SECONDS) : read
   if (templates === null) rights.denied.add('cronjobs')
   const now = { ...all, nodes }
-  const reads = { templates: templates ?? [], volumes }
   const move = to === undefined ? undefined : forecastMove({ ...selection, to }, now, reads, rights.denied)
   const ofDrains = findingsOf(tried.value, chosen, counts, deniedEvictions)
   const findings = move ? withoutStranded(ofDrains, move) : ofDrains
@@ -144,15 +152,17 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
 }
 
 /** The cache of a rollout would also start a watch. */
-async function readPods({ connections, attempt }: Reading): Promise<PodRecord[]> {
-  const pods: PodRecord[] = []
+async function readPods({ connections, attempt }: Reading): Promise<{ listed: PodRecord[]; ended: JobRun[] }> {
+  const [pods, ended]: [PodRecord[], JobRun[]] = [[], []]
   const keep = (pod: PodRecord): void => {
+    const run = pod.hasDeviceClaim && runOf(pod)
+    if (run) ended.push(run)
     if ((isFinished(pod) && !pod.terminating && pod.finalizers.length === 0) || holdsDiskOfVm(pod)) return
     shareEqualParts(pod, pods.at(-1) ?? pod)
     pods.push(pod)
   }
   await connections.cluster.searchPods({ namespace: null, selector: null, mostPods: Infinity }, keep, attempt.signal)
-  return pods
+  return { listed: pods, ended }
 }
 
 async function readCounts(

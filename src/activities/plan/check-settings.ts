@@ -16,7 +16,7 @@ import { checkAccess } from './check-access.ts'
 import { mustDoNoHarm } from './check-harm.ts'
 import { runChecks } from './checks.ts'
 import { mustHaveRightsOfDrain } from './drain-in-plan.ts'
-import { forecastAfterStart, readForecast } from './read-plan.ts'
+import { harmsAfterStart, readForecast } from './read-plan.ts'
 
 /**
  * Throws `ClusterBusy` if another rollout holds the Lease (CKS-23). Throws `SettingsRefused` if noderoll cannot apply
@@ -58,7 +58,7 @@ export const checkSettings = defineStep<'checkSettings'>(
 export const checkHarm = defineStep<'checkHarm'>(
   { does: 'go on with', refusedAs: 'SettingsRefused' },
   async ({ spec }, step) => {
-    if (spec.job?.drain) return refuseIfAny(firstOfEachReason((await forecastAfterStart(step, spec)).harms))
+    if (spec.job?.drain) return refuseIfAny(firstOfEachReason(await harmsAfterStart(step, spec)))
     const facts = await readFacts(step, spec.pools, 'recent', 'now', 'all')
     await mustDoNoHarm({ step, spec, facts, verdict: await settingsVerdict(step, facts, spec) })
   },

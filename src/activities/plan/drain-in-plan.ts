@@ -14,7 +14,8 @@ import {
 } from '../../core/findings/finding.ts'
 import { nodesDuring } from '../../core/forecast/future-nodes.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../../core/forecast/move-doubts.ts'
-import { startingFindings, whyStarting } from '../../core/forecast/starting-nodes.ts'
+import type { MoveFacts } from '../../core/forecast/old-nodes.ts'
+import { freshAmong, startingFindings, whyStarting } from '../../core/forecast/starting-nodes.ts'
 import { hasNoMachines, isMove } from '../../core/model/node-drain.ts'
 import type { PodRecord } from '../../core/model/pods.ts'
 import type { RolloutSpec } from '../../core/model/spec.ts'
@@ -25,7 +26,8 @@ import { workloadPolicy } from '../../core/workloads/workload.ts'
 import { drainRightsRefusals } from '../../ports/drain-rights.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
-import type { PlanPods } from '../workloads/plan-pods.ts'
+import { withPauses } from '../run/with-pauses.ts'
+import { type PlanPods, readPlanPods } from '../workloads/plan-pods.ts'
 import type { PlanInput } from './check-input.ts'
 import { readMove } from './read-move.ts'
 
@@ -38,12 +40,21 @@ export async function mustHaveRightsOfDrain({ world, holder, target, connections
   if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
 }
 
-/** Says which new nodes of a move are still starting. */
-export async function readStarting(step: Step, spec: RolloutSpec, { members }: ClusterFacts): Promise<string[]> {
-  const roles = rolesOf(members)
-  if (roles.sources.length === 0 || roles.targets.length === 0) return []
-  const pods = await step.connections.cluster.allPods('recent', step.attempt.signal)
-  return whyStarting(roles, pods, workloadPolicy(spec), Date.now())
+/** Says what a move would wait for at `nowMs`. It reads the templates only once, because they need dry runs. */
+export function startingReader(
+  step: Step,
+  spec: RolloutSpec,
+): (facts: ClusterFacts, nowMs: number) => Promise<string[]> {
+  const [drain = {}, policy, workloads] = [spec.job?.drain, spec.drain, workloadPolicy(spec)]
+  let move: MoveFacts | undefined
+  return async (facts, nowMs) => {
+    const { sources, targets } = rolesOf(facts.members)
+    const fresh = freshAmong(targets, workloads.timeoutSeconds, nowMs)
+    if (sources.length === 0 || fresh.length === 0) return []
+    move ??= await readMove(step, facts, drain, workloads, policy)
+    const { pods } = await readPlanPods(step, true, facts.nodes, spec)
+    return withPauses(step.attempt, whyStarting({ ...move, nodes: facts.nodes, pods, policy }, fresh))
+  }
 }
 
 /** Returns what the forecast may assume: the selected nodes take no pod, and the pods that stay there keep running. */

@@ -33,6 +33,18 @@ export function nodesDuring(
   return [...closed, ...added]
 }
 
+/** Returns a starting node with all that the agents have given the old nodes. An amount that it has already stays. */
+export function caughtUp(node: NodeRecord, sources: readonly NodeRecord[]): NodeRecord {
+  const devices = sources.flatMap(({ allocatable }) => Object.entries(devicesIn(allocatable)))
+  const most = devices.sort(([, a], [, b]) => a - b)
+  return {
+    ...asWorking({ ...node, taints: node.taints.filter((one) => sources.some(({ taints }) => taints.includes(one))) }),
+    labels: { ...Object.fromEntries(sources.flatMap(ownLabels)), ...node.labels },
+    allocatable: { ...node.allocatable, ...Object.fromEntries(most), ...devicesIn(node.allocatable) },
+    drivers: [...new Set([node, ...sources].flatMap(({ drivers = [] }) => drivers))],
+  }
+}
+
 function likeNewNode(target: NodeRecord, old: NodeRecord): NodeRecord {
   const place = ownLabels(old).filter(([key]) => OF_PLACE.test(key))
   const labels = Object.fromEntries([...ownLabels(target), ...place])

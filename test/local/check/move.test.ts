@@ -138,9 +138,56 @@ it('does not know the end of a move to tainted nodes, until they are ten minutes
 
   const reason = expect.stringContaining('the taint arm')
   expect(early).toMatchObject({ move: { wouldFail: null, findings: [{ code: 'newNodesStarting', reason }] } })
-  expect(checkText(early, false, [])).toMatch(/it is unknown.*older than --ready-timeout/s)
+  expect(checkText(early, false, [])).toMatch(/it is unknown.*may still refuse/s)
+  expect(checkText(early, false, [])).not.toContain('--ready-timeout')
   expect(twin.move).toMatchObject({ wouldFail: false, findings: [] })
   expect(late.move).toMatchObject({ wouldFail: true, findings: [{ code: 'podStranded', reason }, {}] })
+})
+
+const GPU = { offers: { 'nvidia.com/gpu': '1' } }
+const WITH_GPU = { container: { resources: { limits: GPU.offers } } }
+const GPU_POOL = { a: inPool('old', GPU), b: inPool('old', GPU), x: inPool('new') }
+const MODEL = { model: { on: ['a'], ...WITH_GPU }, tied: { on: [], ...selecting('old') } }
+const drivers = (...names: string[]): FixedNode => ({
+  annotations: {
+    'csi.volume.kubernetes.io/nodeid': JSON.stringify(Object.fromEntries(names.map((one) => [one, 'i']))),
+  },
+})
+const withDrivers = (...names: string[]): Case => ({
+  nodes: { a: inPool('old', drivers('ebs', 'efs')), x: inPool('new', drivers(...names)) },
+  apps: DISK.apps,
+  claims: { disk: { volume: { csi: { driver: 'ebs', volumeHandle: 'disk' } } } },
+})
+const OF_RAY = { apiVersion: 'ray.io/v1', kind: 'RayCluster', name: 'ray', uid: 'ray', controller: true }
+const ray = (head: string, worker: string): Case => {
+  const pod = { kind: 'Pod', podMetadata: { ownerReferences: [OF_RAY] } } as const
+  return { nodes: GPU_POOL, apps: { head: { on: [head], ...pod }, worker: { on: [worker], ...pod, ...WITH_GPU } } }
+}
+const agent = (status: object): Case => ({
+  nodes,
+  apps: { ...web(), agent: { on: ['a', 'b', 'x', 'y'], kind: 'DaemonSet', podStatuses: { 3: status } } },
+})
+const NOT_READY = { conditions: [{ type: 'Ready', status: 'False' }] }
+const STARTING = 'newNodesStarting'
+
+it.each<[string, Case, boolean | null, ...string[]]>([
+  ['no GPU yet', { nodes: GPU_POOL, apps: MODEL }, null, 'selectsOldNodes', STARTING],
+  ['a GPU on one of two', { nodes: { ...GPU_POOL, y: inPool('new', GPU) }, apps: MODEL }, false, 'selectsOldNodes'],
+  [
+    'no GPU for a Pending pod',
+    { nodes: GPU_POOL, apps: { run: { on: [''], kind: 'Pod', ...WITH_GPU } } },
+    null,
+    STARTING,
+  ],
+  ['no GPU for the first pod of a workload', ray('b', 'a'), null, STARTING],
+  ['no GPU for its last pod', ray('a', 'b'), null, STARTING],
+  ['no driver for a volume', withDrivers('efs'), null, STARTING],
+  ['only the driver that is in use', withDrivers('ebs'), false],
+  ['an agent that starts', agent(NOT_READY), null, STARTING],
+])('judges fresh nodes with %s', async (_, fixed, wouldFail, ...codes) => {
+  const { move } = await check(fixed)
+
+  expect([move?.wouldFail, move?.findings.map(({ code }) => code)]).toEqual([wouldFail, codes])
 })
 
 it('says what it cannot know about a new pool that is still empty', async () => {

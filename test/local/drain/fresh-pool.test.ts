@@ -17,7 +17,7 @@ describeRollout('noderoll drain to a pool with a start-up taint', {}, (bed) => {
 
     const plan = await shell.run(`${line} --dry-run`)
     const move = shell.start(`${line} ${AT_ONCE.replace('1m', '3m')}`)
-    await move.said('w-4 cannot run Deployment default/web yet')
+    await move.said('so far, no new node can run Deployment default/web')
     expect(await cordonedNodes(bed)).toEqual([])
     await taint(null)
     const { code, stderr } = await move.ended

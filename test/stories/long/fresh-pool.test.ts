@@ -8,6 +8,9 @@ import type { Joining } from '../world/machine.ts'
 
 const WEB = { name: 'web', on: ALL }
 const MODEL = { name: 'model', on: ['w-1'], usesGpu: true } as const
+const GPU = 'nvidia.com/gpu'
+const NIGHTLY = { name: 'nightly', limits: { [GPU]: '1' } }
+const CPU_ONLY = { has: { gpus: 0 } }
 const CILIUM = 'node.cilium.io/agent-not-ready'
 const UNTOUCHED = { wereCordoned: [], protected: [], marked: [], moves: [] }
 
@@ -24,6 +27,14 @@ describe('a move to a fresh pool', () => {
     [/not Ready/, { startUp: { ready: 200 } }, {}],
     [/taint node.cilium.io/, { taint: CILIUM, startUp: { taint: 200 } }, { addedBefore: 30 }],
     [/default\/model/, { startUp: { gpus: 200 } }, { addedBefore: 30, gpus: 1 }, MODEL],
+    [/default\/nightly/, { startUp: { gpus: 200 } }, { addedBefore: 30, gpus: 1, cronJobs: [NIGHTLY] }],
+    [/n-2 is not Ready/, {}, { addedBefore: 30, added: [...newPool(1), ...newPool(1, { startUp: { ready: 200 } })] }],
+    [
+      /no room/,
+      {},
+      { addedBefore: 30, gpus: 1, added: [...newPool(1), ...newPool(1, { startUp: { gpus: 200 } })] },
+      { ...MODEL, on: ['w-1', 'w-2'] },
+    ],
   ])('waits, and says %s', async (words, joining, fields, ...apps) => {
     const end = await move(joining, fields, ...apps)
 
@@ -36,12 +47,15 @@ describe('a move to a fresh pool', () => {
     expect(end.moves[0]?.at).toBeLessThan(260)
   })
 
-  it('gives no pod to a third pool meanwhile', async () => {
-    const added = [...newPool(2, { startUp: { ready: 200 } }), { pool: 'third' }]
-    const end = await move({}, { added, addedBefore: 60 })
+  it.each<Partial<Joining>>([{ startUp: { ready: 200 } }, { taint: CILIUM, startUp: { taint: 200 } }])(
+    'gives no pod to a third pool during %j',
+    async (joining) => {
+      const added = [...newPool(2, joining), { pool: 'third' }]
+      const end = await move({}, { added, addedBefore: 60 })
 
-    expect(end.moves[0]?.at).toBeGreaterThan(140)
-  })
+      expect(end.moves[0]?.at).toBeGreaterThan(140)
+    },
+  )
 
   it('refuses a pool that never gets well once it is ten minutes old, before the first cordon', async () => {
     const end = await move({ taint: CILIUM }, { addedBefore: 300 })
@@ -49,6 +63,13 @@ describe('a move to a fresh pool', () => {
     expect(end).toMatchObject({ type: 'SettingsRefused', said: saying(/remove that taint/), ...UNTOUCHED })
     expect(end.seconds).toBeGreaterThan(290)
     expect(end.seconds).toBeLessThan(340)
+  })
+
+  it('says first that a missing driver may still come, once the wait has run out', async () => {
+    const end = await move({ startUp: { gpus: 30_000 } }, { addedBefore: 500, gpus: 1 }, MODEL)
+
+    const said = saying(/may still be starting.*raise workloads.timeout.*add a new node that has them/)
+    expect(end).toMatchObject({ type: 'SettingsRefused', said, ...UNTOUCHED })
   })
 
   it('checks the room after the wait', async () => {
@@ -69,9 +90,18 @@ describe('a move to a fresh pool', () => {
     expect(end.seconds).toBeLessThan(5)
   })
 
-  it('does not wait for GPUs that no pod needs', async () => {
-    const end = await move({ startUp: { gpus: 500 } }, { addedBefore: 30, gpus: 1 })
+  it.each<[string, Joining[], ...App[]]>([
+    ['GPUs that no pod needs', newPool(2, { startUp: { gpus: 500 } })],
+    ['a node without a GPU beside one that has it', [...newPool(1), ...newPool(1, CPU_ONLY)], MODEL],
+    [
+      'a taint that is meant to stay',
+      [...newPool(2, { taint: GPU }), ...newPool(2, { pool: 'system', ...CPU_ONLY })],
+      { ...MODEL, tolerates: GPU },
+    ],
+  ])('does not wait for %s', async (_, added, ...apps) => {
+    const end = await move({}, { added, addedBefore: 30, gpus: 1 }, ...apps)
 
+    expect(end.verdict).toBe('all-clear')
     expect(end.moves[0]?.at).toBeLessThan(60)
   })
 
