@@ -101,7 +101,7 @@ export interface Cluster extends Workloads, PodMoves {
   tryEviction(pod: PodRecord, signal: Deadline): Promise<EvictionAnswer>
   /** A dry run of the pod that its ReplicaSet or StatefulSet would create after an eviction. */
   trySuccessor(pod: PodRecord, signal: Deadline): Promise<Denial | 'admitted' | 'unknown'>
-  /** A dry run of the pod of a template. Returns that pod with what admission adds, or null if it is not admitted. */
+  /** A dry run of the next pod of its controller. Returns `pod` with the needs of that one, or null if it is not admitted. */
   admittedPod(pod: PodRecord, signal: Deadline): Promise<PodRecord | null>
   /** Deletes this pod, even if a PodDisruptionBudget protects it. `tryOnly` means a dry run. */
   deletePod(

@@ -88,11 +88,22 @@ describe('the next pod of a template, on an API server with the admission plugin
   afterAll(() => plane?.stop())
 
   const OF_CLASS = ['default/for-old', 'default/heavy']
+  const SOME = expect.arrayContaining(['free/job'])
   it.each<[string, string, boolean, Record<string, string[]>]>([
     ['a dry run shows all', 'admin', true, { selectsOldNodes: [...OF_CLASS, 'large/job', 'pinned/db', 'pinned/job'] }],
     ['reads show the RuntimeClass', 'admin', false, { selectsOldNodes: OF_CLASS }],
-    ['so does a role that may create no pod', 'noderoll', true, { selectsOldNodes: OF_CLASS }],
-    ['an unread RuntimeClass is a doubt', 'older', true, { unchecked: [...OF_CLASS, 'default/light'] }],
+    [
+      'so does a role that may create no pod',
+      'noderoll',
+      true,
+      { selectsOldNodes: OF_CLASS, admissionUnchecked: SOME },
+    ],
+    [
+      'an unread RuntimeClass is a doubt',
+      'older',
+      true,
+      { unchecked: [...OF_CLASS, 'default/light'], admissionUnchecked: SOME },
+    ],
   ])('%s', async (_, user, isDryRun, expected) => {
     const kubeconfig = await plane.kubeconfigFile(user)
 

@@ -22,11 +22,21 @@ export interface DryRuns {
 }
 
 /** Asks admission about the next pod of each workload. noderoll cannot know what an operator would send. */
-export function trySuccessors(step: Reading, evicted: readonly PodRecord[], seconds: number): Promise<DryRuns> {
+export async function trySuccessors(
+  step: Reading,
+  evicted: readonly PodRecord[],
+  seconds: number,
+): Promise<DryRuns & { readonly successors: readonly PodRecord[] }> {
   const workloads = [...byWorkload(evicted.filter(isServing))].filter(([id]) => !isOfOperator(id))
-  return tryEach(step, workloads, CREATE_PODS, seconds, (pod) =>
-    step.connections.cluster.trySuccessor(pod, step.attempt.signal),
-  )
+  const [startMs, passed] = [performance.now(), new Set<PodRecord | undefined>()]
+  const verdicts = await tryEach(step, workloads, CREATE_PODS, seconds, async (pod) => {
+    const verdict = await step.connections.cluster.trySuccessor(pod, step.attempt.signal)
+    if (verdict === 'admitted') passed.add(pod)
+    return verdict
+  })
+  const due = workloads.filter(([, [pod]]) => passed.has(pod))
+  const admitted = await admitEach(step, due, seconds - (performance.now() - startMs) / 1000)
+  return { ...verdicts, successors: [...admitted.values()] }
 }
 
 /** Asks admission about each template whose pods do not show what it adds. */
@@ -36,16 +46,26 @@ export async function admitTemplates(
   seconds: number,
 ): Promise<PodTemplate[]> {
   const due = templates.filter(({ admission }) => admission !== 'shown')
-  const admitted = new Map<PodRecord, PodRecord | null>()
   const workloads = due.map(({ id, pod }): [WorkloadId, PodRecord[]] => [id, [pod]])
-  await tryEach(step, workloads, CREATE_PODS, seconds, async (pod) => {
-    admitted.set(pod, await step.connections.cluster.admittedPod(pod, step.attempt.signal))
-    return 'admitted'
-  })
+  const admitted = await admitEach(step, workloads, seconds)
   return templates.map((one) => {
     const pod = admitted.get(one.pod)
     return pod ? { ...one, pod, admission: 'dryRun' } : one
   })
+}
+
+async function admitEach(
+  step: Reading,
+  workloads: [WorkloadId, PodRecord[]][],
+  seconds: number,
+): Promise<Map<PodRecord, PodRecord>> {
+  const admitted = new Map<PodRecord, PodRecord>()
+  await tryEach(step, workloads, CREATE_PODS, seconds, async (pod) => {
+    const next = await step.connections.cluster.admittedPod(pod, step.attempt.signal)
+    if (next) admitted.set(pod, next)
+    return 'admitted'
+  })
+  return admitted
 }
 
 /** Finds the webhooks that refuse an eviction. The forecast explains the budgets. */

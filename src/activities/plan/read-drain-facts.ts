@@ -5,6 +5,7 @@ import { erasesTempDisk } from '../../core/data/data-loss.ts'
 import { type Finding, note } from '../../core/findings/finding.ts'
 import { claimVerdict, endsWith, lostClaims } from '../../core/forecast/deleted-claims.ts'
 import { type ImpactFacts, isEvicted, type PlannedDrain } from '../../core/forecast/impact-facts.ts'
+import { withNextNeeds } from '../../core/forecast/next-needs.ts'
 import { movableWorkloads } from '../../core/forecast/surges.ts'
 import { takesDown } from '../../core/model/batch.ts'
 import type { Member } from '../../core/model/member.ts'
@@ -61,9 +62,16 @@ export async function readDrainFacts(
   const deletedClaims = await readDeletedClaims(step, disturbed.filter(ends))
   const claims = lostClaims(deletedClaims ?? [], pods, ends).map((one) => claimVerdict(one, spec.acceptDataLoss))
   const toTry = triesPods ? disturbed.filter((pod) => isEvicted(pod, read) && !refused.has(workloadOf(pod) ?? '')) : []
-  const { denials, untried } = await trySuccessors(step, toTry, DRY_RUN_SECONDS)
+  const { denials, untried, successors } = await trySuccessors(step, toTry, DRY_RUN_SECONDS)
   return {
-    facts: { ...read, ...moves, stopped, deletedClaims: deletedClaims ?? [], denials },
+    facts: {
+      ...read,
+      ...moves,
+      pods: withNextNeeds(read, successors),
+      stopped,
+      deletedClaims: deletedClaims ?? [],
+      denials,
+    },
     disturbed,
     resizes,
     ofVolumes: [...claims, ...warnings],

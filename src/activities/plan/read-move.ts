@@ -1,11 +1,13 @@
 import { rolesOf } from '../../core/cluster/drain-roles.ts'
+import { withRuns } from '../../core/forecast/new-nodes.ts'
 import type { MoveFacts } from '../../core/forecast/old-nodes.ts'
-import type { NodeDrain } from '../../core/model/node-drain.ts'
+import type { StoredDrain } from '../../core/model/node-drain.ts'
 import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.ts'
 import { unlessForbidden } from '../../ports/errors.ts'
 import type { ClusterPods } from '../../ports/workloads.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
+import type { Reading } from '../run/reading.ts'
 import { admitTemplates } from './dry-runs.ts'
 
 const DRY_RUN_SECONDS = 10
@@ -14,7 +16,7 @@ const DRY_RUN_SECONDS = 10
 export async function readMove(
   step: Step,
   { nodes, members }: ClusterFacts,
-  drain: NodeDrain,
+  drain: StoredDrain,
   workloads: WorkloadPolicy,
   policy: DrainPolicy | undefined,
 ): Promise<MoveFacts & { readonly pods: ClusterPods }> {
@@ -26,5 +28,18 @@ export async function readMove(
     cluster.allWorkloads(signal, 'recent'),
   ])
   const rules = listed === 'forbidden' ? [] : listed
-  return { ...rolesOf(members), drain, nodes, pods, workloads, templates, volumes, policy, rules }
+  const roles = rolesOf(members)
+  const goodRuns = await readGoodRuns(step, templates, withRuns(drain, pods.runsSince(0), roles.targets))
+  return { ...roles, goodRuns, drain, nodes, pods, workloads, templates, volumes, policy, rules }
+}
+
+/** Only a run shows that a node serves a device claim. One from `kubectl create job --from` can have any name. */
+export async function readGoodRuns(
+  { connections, attempt }: Reading,
+  templates: MoveFacts['templates'],
+  { succeededJobs = [] }: StoredDrain,
+): Promise<readonly string[]> {
+  const isNeeded = succeededJobs.length > 0 && templates?.some(({ pod }) => pod.hasDeviceClaim)
+  const owners = isNeeded ? await connections.cluster.jobOwners(attempt.signal) : null
+  return succeededJobs.flatMap((job) => [job, owners?.get(job) ?? job])
 }

@@ -1,12 +1,11 @@
 import { rolesOf } from '../../core/cluster/drain-roles.ts'
 import { doubtsAfterMove, unseenJobs } from '../../core/forecast/move-doubts.ts'
-import { unasked } from '../../core/forecast/old-nodes.ts'
+import { sayUnasked } from '../../core/forecast/old-nodes.ts'
 import type { Aftermath } from '../../core/model/applications.ts'
 import type { Change } from '../../core/model/change.ts'
 import type { DrainAccount, StoredDrain } from '../../core/model/node-drain.ts'
 import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.ts'
-import { withoutKind } from '../../core/model/workload-state.ts'
-import { bounded, sayNames } from '../../core/text/lists.ts'
+import { bounded } from '../../core/text/lists.ts'
 import { belongsToNode } from '../../core/workloads/room.ts'
 import { byWorkload, DEFAULT_POLICY } from '../../core/workloads/workload.ts'
 import { withReceivers } from '../cluster/drain-facts.ts'
@@ -43,11 +42,10 @@ export async function judgeMove(
     ...(whyUntested ? [`the network of the new nodes was ${whyUntested}`] : []),
     ...(others === undefined ? ['noderoll could not check what is down'] : []),
   ]
-  const assumed = sayNames(unasked(move, 'assumed').map(withoutKind))
   const untested = [
     ...(gap ? [`the network of the new nodes was ${gap}`] : []),
     ...(skipped ? [`no test pod has run on ${skipped}, for lack of a free slot or of Linux`] : []),
-    ...(assumed ? [`no dry run has shown whether admission ties ${assumed} to the old nodes`] : []),
+    ...sayUnasked(move),
   ]
   const unseen = bounded(unseenJobs(move, drain))
   const onNew = move.targets.flatMap(({ name }) => move.pods.on(name)).filter((pod) => !belongsToNode(pod))

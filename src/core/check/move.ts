@@ -4,13 +4,14 @@ import { rolesIn } from '../cluster/drain-roles.ts'
 import { quorumRefusals } from '../cluster/quorum.ts'
 import { NO_LOSS } from '../drain/permit.ts'
 import type { VolumeRecord } from '../drain/volumes.ts'
-import { type Finding, isRefusal } from '../findings/finding.ts'
+import { attention, type Finding, isRefusal } from '../findings/finding.ts'
 import { claimVerdict, endsWith, lostClaims } from '../forecast/deleted-claims.ts'
 import { endlessHarms } from '../forecast/endless-harm.ts'
 import { nodesDuring } from '../forecast/future-nodes.ts'
 import type { ImpactFacts } from '../forecast/impact-facts.ts'
 import { SAME_SIZE } from '../forecast/impact-facts.ts'
 import { deschedulerFindings, doubtInPlan, knownDoubts } from '../forecast/move-doubts.ts'
+import { sayUnasked } from '../forecast/old-nodes.ts'
 import { homelessRefusals, thirdPool } from '../forecast/other-places.ts'
 import { startingFindings } from '../forecast/starting-nodes.ts'
 import { tryDrains } from '../forecast/trial.ts'
@@ -25,6 +26,8 @@ import type { CheckFinding, CheckMove, MoveFinding, Resource } from './report.ts
 export interface MoveReads {
   readonly templates: readonly PodTemplate[]
   readonly volumes: readonly VolumeRecord[]
+  readonly goodRuns?: readonly string[]
+  readonly isDryRun?: boolean
 }
 
 const CAN_HIDE_FAILURE: readonly Resource[] = ['persistentvolumes', 'persistentvolumeclaims', 'workloads', 'cronjobs']
@@ -56,20 +59,14 @@ export function forecastMove(
 ): CheckMove {
   const roles = rolesIn(facts.nodes, drain)
   const { findings: first, after } = beforeCordon(drain, facts)
-  const { doubts, ignored } = knownDoubts({
-    ...facts,
-    ...roles,
-    ...reads,
-    drain,
-    after,
-    policy: NO_LOSS,
-    pods: new ListedPods(facts.pods),
-  })
+  const move = { ...facts, ...roles, ...reads, drain, after, policy: NO_LOSS, pods: new ListedPods(facts.pods) }
+  const { doubts, ignored } = knownDoubts(move)
   const findings = [
     ...first.filter(isRefusal).map(as('refusal')),
     ...deschedulerFindings(reads.templates).map(as('failure')),
     ...doubts.map((one) => ({ ...as('doubt')(doubtInPlan(one)), summary: one.why })),
     ...first.filter((one) => !isRefusal(one)).map(as('note')),
+    ...(reads.isDryRun ? sayUnasked(move) : []).map((why) => as('note')(attention('admissionUnchecked', 'move', why))),
   ]
   const isUnknown = Boolean(drain.starting?.length) || CAN_HIDE_FAILURE.some((one) => denied.has(one))
   return {

@@ -2,7 +2,7 @@ import { candidatesAmong } from '../capacity/candidates.ts'
 import { isMarked } from '../model/marks.ts'
 import type { NodeRecord } from '../model/node.ts'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.ts'
-import { devicesIn, hasDevices, isDevice } from '../model/resources.ts'
+import { hasDevices, isDevice } from '../model/resources.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { belongsToNode, mayFit, roomOn } from '../workloads/room.ts'
 import { isFinished, workloadOf } from '../workloads/workload.ts'
@@ -27,15 +27,18 @@ export function withVolumes(pods: readonly PodRecord[], volumes: readonly Volume
   })
 }
 
-/** A pod can run with a resource that no Node lists, such as one of a scheduler extender. That ties it to no node. */
+/** A Pending pod keeps its requests, because it may wait for such a resource. */
 export function withListedDevices(pods: readonly PodRecord[], nodes: readonly NodeRecord[]): PodRecord[] {
-  const listed = new Set(nodes.flatMap(({ allocatable }) => Object.keys(devicesIn(allocatable))))
-  return pods.map((pod) => {
-    if (!hasDevices(pod.requests) || pod.nodeName === null) return pod
-    const { cpu, memoryMiB, ...others } = pod.requests
-    const kept = Object.entries(others).filter(([name]) => !isDevice(name) || listed.has(name))
-    return { ...pod, requests: { cpu, memoryMiB, ...Object.fromEntries(kept) } }
-  })
+  return pods.map((pod) => (pod.nodeName === null ? pod : withoutUnlisted(pod, nodes)))
+}
+
+/** A pod can run with a resource that no Node lists, such as one of a scheduler extender. That ties it to no node. */
+export function withoutUnlisted(pod: PodRecord, nodes: readonly NodeRecord[]): PodRecord {
+  if (!hasDevices(pod.requests)) return pod
+  const { cpu, memoryMiB, ...others } = pod.requests
+  const counts = (name: string): boolean => !isDevice(name) || nodes.some(({ allocatable = {} }) => name in allocatable)
+  const kept = Object.entries(others).filter(([name]) => counts(name))
+  return { ...pod, requests: { cpu, memoryMiB, ...Object.fromEntries(kept) } }
 }
 
 /** True if a drain can take this pod from a workload. */

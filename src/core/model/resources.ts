@@ -18,15 +18,20 @@ export function allocatableOf({
   return { cpu, memoryMiB, ...allocatable }
 }
 
-/** True for huge pages, and for an extended resource, whose name has a domain other than kubernetes.io. */
+/** True for huge pages, and for a name with a domain. The scheduler refuses a node that does not list it. */
 export function isDevice(name: string): boolean {
-  return name.startsWith('hugepages-') || (name.includes('/') && !name.includes('kubernetes.io/'))
+  return name.startsWith('hugepages-') || name.includes('/')
 }
 
 export function devicesIn(amounts: Allocatable = {}): Record<string, number> {
   return Object.fromEntries(
     Object.entries(amounts).flatMap(([name, amount]) => (amount && isDevice(name) ? [[name, amount]] : [])),
   )
+}
+
+/** The amounts of kubernetes.io, such as Koordinator's `batch-cpu`, follow the load of the node. */
+export function lastingDevicesIn(amounts?: Allocatable): Record<string, number> {
+  return Object.fromEntries(Object.entries(devicesIn(amounts)).filter(([name]) => !name.includes('kubernetes.io/')))
 }
 
 export function hasDevices(amounts: Allocatable): boolean {

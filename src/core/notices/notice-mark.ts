@@ -6,7 +6,7 @@ import { baselineBootId, isMarked } from '../model/marks.ts'
 import type { NodeChange, NodeRecord } from '../model/node.ts'
 import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from '../model/notice.ts'
 import type { PodRecord } from '../model/pods.ts'
-import { devicesIn } from '../model/resources.ts'
+import { lastingDevicesIn } from '../model/resources.ts'
 import { oldDamageOf } from '../offer/offer-of-node.ts'
 import { bothAdded, noticeAnnotation } from './hand-over.ts'
 import { drainEndsAtMs, isImminent } from './notice-drain.ts'
@@ -36,7 +36,7 @@ export function cordonForNotice(
     notices: [...others, isOfRollout ? { id, type, isOfRollout, approvedUntil } : { id, type }],
     ownsCordon: !unschedulable || earlier?.ownsCordon === true,
     taints: earlier?.taints ?? node.taints,
-    resources: earlier === undefined ? devicesIn(node.allocatable) : earlier.resources,
+    resources: earlier === undefined ? lastingDevicesIn(node.allocatable) : earlier.resources,
     broken: (earlier ?? oldDamageOf(node, pods)).broken,
     added,
   })

@@ -2,7 +2,7 @@ import type { Machine, Size } from '../model/machine.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { HostOffer, Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.ts'
 import { CRITICAL_CLASSES, type PodRecord, podName } from '../model/pods.ts'
-import { devicesIn } from '../model/resources.ts'
+import { lastingDevicesIn } from '../model/resources.ts'
 import type { WorkloadPolicy } from '../model/spec.ts'
 import type { WorkloadId } from '../model/workload-state.ts'
 import { isExempt } from '../workloads/exemptions.ts'
@@ -40,7 +40,7 @@ export function offerOf(node: NodeRecord, machine: Machine, running: Running): O
     uid: node.uid,
     atMs: running.atMs,
     ...(running.host && { host: running.host }),
-    resources: devicesIn(node.allocatable),
+    resources: lastingDevicesIn(node.allocatable),
     staticPods: staticPodsOf(
       pods.filter((pod) => isServing(pod) && !isOldLoop(pod)),
       node.name,

@@ -79,7 +79,7 @@ exec "${await temporalCli()}" "$@"
       dryRuns: early.filter(({ uri }) => uri.includes('dryRun')).length,
       checksOfRights: Math.floor(reviews.length / drainPermissions('any').length),
       listsOfNodes: early.filter(({ resource, verb }) => resource === 'nodes' && verb === 'list').length,
-    }).toEqual({ listsOfPods: 1, forecasts: 1, dryRuns: 1, checksOfRights: 1, listsOfNodes: 4 })
+    }).toEqual({ listsOfPods: 1, forecasts: 1, dryRuns: 2, checksOfRights: 1, listsOfNodes: 4 })
   })
 
   const addBarePod = (name: string, nodeName: string, more: object = {}) =>
