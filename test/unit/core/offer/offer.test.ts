@@ -42,6 +42,12 @@ function offered(node: NodeRecord, pods: readonly PodRecord[] = PODS): Offer {
 }
 
 describe('the losses of a node', () => {
+  it('include no resource that follows its load, and no device whose plugin was down', () => {
+    const allocatable = { [GPU]: 8, 'kubernetes.io/batch-cpu': 4000, 'example.com/usb': 0 }
+
+    expect(offered({ ...OLD, allocatable }).resources).toEqual({ [GPU]: 8 })
+  })
+
   it.each<[string, Partial<NodeRecord>, PodRecord[], string[]]>([
     ['nothing', {}, PODS, []],
     ['one of its GPUs', { allocatable: { ...OLD.allocatable, [GPU]: 7 } }, PODS, [GPU]],
