@@ -7,7 +7,7 @@ import { unlessForbidden } from '../../ports/errors.ts'
 import type { ClusterPods } from '../../ports/workloads.ts'
 import type { ClusterFacts } from '../cluster/facts.ts'
 import type { Step } from '../run/define-step.ts'
-import type { Reading } from '../run/reading.ts'
+import { readGoodRuns } from '../workloads/read-last-runs.ts'
 import { admitTemplates } from './dry-runs.ts'
 
 const DRY_RUN_SECONDS = 10
@@ -31,15 +31,4 @@ export async function readMove(
   const roles = rolesOf(members)
   const goodRuns = await readGoodRuns(step, templates, withRuns(drain, pods.runsSince(0), roles.targets))
   return { ...roles, goodRuns, drain, nodes, pods, workloads, templates, volumes, policy, rules }
-}
-
-/** Only a run shows that a node serves a device claim. One from `kubectl create job --from` can have any name. */
-export async function readGoodRuns(
-  { connections, attempt }: Reading,
-  templates: MoveFacts['templates'],
-  { succeededJobs = [] }: StoredDrain,
-): Promise<readonly string[]> {
-  const isNeeded = succeededJobs.length > 0 && templates?.some(({ pod }) => pod.hasDeviceClaim)
-  const owners = isNeeded ? await connections.cluster.jobOwners(attempt.signal) : null
-  return succeededJobs.flatMap((job) => [job, owners?.get(job) ?? job])
 }
