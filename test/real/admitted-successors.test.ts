@@ -5,6 +5,7 @@ import { type ControlPlane, startControlPlane } from '../support/kubernetes/cont
 import { describeRollout } from '../support/rollout/describe-rollout.ts'
 import { AT_ONCE, drainShell, startTwoPools } from '../support/rollout/drain-shell.ts'
 import { place } from '../support/rollout/placed-pods.ts'
+import { waitUntil } from '../support/wait.ts'
 
 const GPU = 'nvidia.com/gpu'
 const BATCH = 'kubernetes.io/batch-cpu'
@@ -173,6 +174,8 @@ describeRollout('a move', {}, (bed) => {
     const job = await add(`${BATCHES}/jobs`, ofJob, { ...jobOf({}), managedBy: 'example.com/test' })
     const ofPod = { name: 'by-hand-1', ...ownedBy('Job', job.metadata) }
     await add(PODS, ofPod, { ...jobOf({}).template.spec, nodeName: 'w-3' })
+    const runs = async () => (await bed.kube.api.ok('GET', `${PODS}/by-hand-1`)).status?.phase === 'Running'
+    await waitUntil(runs, { for: 'the start of the run' })
     await bed.kube.api.ok('PATCH', `${PODS}/by-hand-1/status`, { status: { phase: 'Succeeded' } })
     const after = await shell.run(MOVE)
 
