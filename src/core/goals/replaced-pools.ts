@@ -3,6 +3,7 @@
 import { matches } from '../cluster/drain-roles.ts'
 import { beforeOf } from '../marks/before-drain.ts'
 import { union } from '../model/change.ts'
+import { drainMarkOf } from '../model/drain-mark.ts'
 import type { NodeRecord } from '../model/node.ts'
 import type { PoolsOfModule } from '../model/record.ts'
 import { sayNames } from '../text/lists.ts'
@@ -37,8 +38,9 @@ export function replacedBy(
   const { settled, tried = [] } = modules[module] ?? {}
   const others = nodes.filter((node) => node.labels[key] !== pool)
   const known = poolsOf(others.filter((node) => [settled, ...tried].some((label) => matches(label)(node))))
-  // The nodes of a pool that an earlier move has emptied can linger.
-  const labelled = poolsOf(others.filter((node) => matches(selector)(node) && !beforeOf(node)?.isMove))
+  // Nodes can linger after their all-clear. Those of any other move still have its mark.
+  const isCleared = (node: NodeRecord): boolean => beforeOf(node)?.isMove === true && drainMarkOf(node) === null
+  const labelled = poolsOf(others.filter((node) => matches(selector)(node) && !isCleared(node)))
   const strangers = sayNames(labelled.flatMap((name) => (known.includes(name) ? [] : name || `nodes without ${key}`)))
   const question = sayQuestion(pool, known, poolsOf(others))
   const ask = (refusal: string): Replaced => ({ refusal, question, isTried: true })

@@ -1,11 +1,12 @@
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { run as runCommand } from '../../../scripts/cache.mjs'
+import { beginReplacement } from '../../../src/local/terraform-module.ts'
 import { isInHistory, ROOT } from '../../compatibility/releases.ts'
 import { labelNodes } from '../../support/rollout/batch-nodes.ts'
 import { addBarePod } from '../../support/rollout/batch-pods.ts'
 import { describeRollout } from '../../support/rollout/describe-rollout.ts'
-import { cordonedNodes, nodesOf } from '../../support/rollout/drain-shell.ts'
+import { cordonedNodes, nodesOf, startTwoPools } from '../../support/rollout/drain-shell.ts'
 import { place } from '../../support/rollout/placed-pods.ts'
 import { startPoolBed } from '../../support/terraform/pool-bed.ts'
 
@@ -34,6 +35,18 @@ describeRollout('the first apply of the Terraform module', {}, (bed) => {
     expect(await apply('blue', { context: 'missing' })).toEqual(ended(1, ['blue'], /has no context/))
 
     expect(await apply('green')).toEqual(ended(1, ['blue', 'green'], /may replace another pool/))
+  })
+
+  it('takes no new pool for an old one, if the clock of this computer is ahead', async () => {
+    const HOUR_MS = 3_600_000
+    const firstPlanMs = Date.now() - 60_000
+    await startTwoPools(bed)
+    const call = { module: 'this', selector: 'role=web', to: 'pool=new', firstPlanMs: firstPlanMs + HOUR_MS }
+
+    vi.setSystemTime(Date.now() + HOUR_MS)
+    const found = await beginReplacement(bed.target().kubernetes, call).finally(() => vi.useRealTimers())
+
+    expect(found).toEqual({ nothingToMove: 'no node is older than the module' })
   })
 
   it('moves nothing for an existing pool, or beside one, and names a pool that has the same label', async () => {

@@ -11,12 +11,18 @@ const answer = (call: object, nodes: ReturnType<typeof node>[], modules = {}) =>
   return 'move' in found ? found.move : 'refusal' in found ? 'refusal' : 'nothing'
 }
 const [NEW, OLD, DB] = [node('new', AFTER, WEB), node('old', BEFORE, WEB), node('db', BEFORE)]
+const DOUBTED = node('old', BEFORE, WEB, {
+  unschedulable: true,
+  beforeDrain: { isMove: true },
+  annotations: { 'noderoll.io/drain': '{"state":"moved"}' },
+})
 
 describe('what the first apply of the Terraform module moves', () => {
   it.each([
     ['an existing pool', [node('new', BEFORE, WEB), DB], 'nothing'],
     ['an existing pool that has grown since', [node('new', BEFORE, WEB), NEW], 'nothing'],
     ['an existing pool beside another with its label', [node('new', BEFORE, WEB), OLD], 'refusal'],
+    ['an existing pool after a move to it has had a doubt', [node('new', BEFORE, WEB), DOUBTED], 'refusal'],
     ['a new cluster', [NEW, node('db', AFTER)], 'nothing'],
     ['a new cluster whose pool has no node yet', [], 'nothing'],
     ['the first workers of a control plane', [NEW, node('', BEFORE, {}, { controlPlane: true })], 'nothing'],
