@@ -290,6 +290,7 @@ describe('after a failure or a cancel', () => {
   describe('whose node is empty, but whose pods nobody has watched', () => {
     const DB = { name: 'db', kind: 'StatefulSet', on: ['w-1'], volume: 'ReadWriteOnce' } as const
     const life = [{ what: 'cancel now', after: 'w-1 is empty', at: 2 }] as const
+    const crash = { what: 'pod fails', app: 'db', after: 'w-1 is empty', at: 25 } as const
     const steps = [W1, { ...W1, pause: 2 }]
 
     it('lets the retry wait until they have stayed Ready', async () => {
@@ -301,11 +302,35 @@ describe('after a failure or a cancel', () => {
     })
 
     it.each([2, 300])('fails a retry after %i s if they crash', async (pause) => {
-      const crash = { what: 'pod fails', app: 'db', after: 'w-1 is empty', at: 25 } as const
-
       const [, again] = await playDrains({ apps: [WEB, DB], life: [...life, crash], steps: [W1, { ...W1, pause }] })
 
       expect(again?.type).toBe('WorkloadsUnhealthy')
+    })
+
+    it('lets the retry wait after a drain of another node, too', async () => {
+      const other = drain({ names: ['w-4'], ignore: ['default/db'] }, { pause: 2 })
+
+      const ends = await playDrains({
+        nodes: 4,
+        apps: [WEB, { ...DB, start: 240 }],
+        life,
+        steps: [W1, other, { ...W1, pause: 2 }],
+        hasNoControl: true,
+      })
+
+      expect(ends.map(({ type, places }) => [type, places.db?.length])).toEqual([
+        ['cancelled', 0],
+        ['done', 0],
+        ['done', 1],
+      ])
+    })
+
+    it('lets a release accept the pod that a stop has named', async () => {
+      const steps = [W1, { ...W1, pause: 60 }, { do: 'release' }, W1] as const
+
+      const ends = await playDrains({ apps: [WEB, DB], life: [...life, crash], steps, hasNoControl: true })
+
+      expect(ends.map(({ type }) => type)).toEqual(['cancelled', 'WorkloadsUnhealthy', 'released', 'done'])
     })
 
     it('does not let the retry wait for a pod that needs that node', async () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { unwatchedAfterRelease, unwatchedAtStart } from '../../../../src/core/change/unwatched.ts'
 import { membersInRoles } from '../../../../src/core/cluster/drain-roles.ts'
 import { drain } from '../../../../src/core/goals/drain.ts'
 import type { GoalFacts } from '../../../../src/core/goals/goal.ts'
@@ -20,9 +21,34 @@ it.each([
   const { node, unschedulable, nowMs, earlier, asked } = { ...USUAL, ...situation }
   const members = membersInRoles({ sources: [aNode(node, { unschedulable })], targets: [] })
   const killed = { due: { 'w-1': '' }, drain: earlier, workloads: [DB] }
-  const facts = { members, changes: [killed], record: { value: aRecord() }, nowMs } as unknown as GoalFacts
+  const facts = { members, record: { value: { ...aRecord(), changes: [killed] } }, nowMs } as unknown as GoalFacts
 
   const wanted = drain.wanted(facts, { job: { drain: { names: [node], ...asked } } } as never, {} as never)
 
   expect(wanted?.workloads).toEqual(isWatched ? [DB] : undefined)
+})
+
+const WEB = { ...DB, id: 'Deployment shop/web' }
+const AFTER_KILL = {
+  ...aRecord(),
+  unwatched: { nodes: ['w-2'], workloads: [WEB], tied: [] },
+  changes: [{ due: { 'w-1': '' }, drain: {}, workloads: [DB] }],
+}
+
+it.each([
+  ['keeps all pods', [], [WEB, DB]],
+  ['accepts a pod that a stop has named', [{ workload: WEB.id, pod: 'shop/web-1' }], [DB]],
+])('a release after a killed drain %s', (_, failing, workloads) => {
+  const left = unwatchedAfterRelease({ ...AFTER_KILL, lastDrain: { failing } } as never)
+
+  expect(left).toEqual({ nodes: ['w-2', 'w-1'], workloads, tied: [] })
+})
+
+it.each([
+  ['keeps the note while one of its nodes is cordoned', true, [WEB, DB]],
+  ['drops it once all have been in service for hours', false, undefined],
+])('a later drain %s', (_, unschedulable, workloads) => {
+  const nodes = [aNode('w-1', { unschedulable }), aNode('w-2')]
+
+  expect(unwatchedAtStart(AFTER_KILL as never, nodes, 2 * HOUR_MS)?.workloads).toEqual(workloads)
 })
