@@ -65,6 +65,14 @@ export function endChange(node: NodeRecord, end: DrainEnd): NodeChange | null {
   return { ...ofTurn, ...cordon, annotations: { ...ofTurn.annotations, ...own } }
 }
 
+/** True if this end leaves the node empty and cordoned. A release is how the user gives up the old nodes of a move. */
+export function isLeftEmpty(node: NodeRecord, end: DrainEnd): boolean {
+  const mark = drainMarkOf(node)
+  if (end === 'done') return mark !== null
+  const isEmpty = node.unschedulable && (mark?.state === 'empty' || mark?.state === 'moved')
+  return isEmpty && !mark?.isMove && (end === 'stopped' || end === 'forgotten')
+}
+
 /** True if the usual marks of this node are not those of a drain, which never changes a machine. */
 export function isLeftByRollout(node: NodeRecord): boolean {
   const { acting, failure, quarantine, unreadable } = node.marks

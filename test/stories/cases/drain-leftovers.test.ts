@@ -102,3 +102,20 @@ describe('a moved pod that fails on its new node', () => {
     expect((await play({ do: 'release' })).at(-1)).toMatchObject({ cordoned: [], marked: [] })
   })
 })
+
+describe('a drained node with local data', () => {
+  const W1 = { do: 'drain', asked: { names: ['w-1'] } } as const
+  const apps = [WEB, { name: 'db', on: ['w-1'], pinnedTo: 'w-1', folders: [{ at: '/data', onNode: '/srv/mysql' }] }]
+
+  it('stays protected from scale-down after a release', async () => {
+    const ends = await playDrains({ apps, steps: [W1, { do: 'release' }], hasNoControl: true })
+
+    expect(ends.at(-1)).toMatchObject({ type: 'released', cordoned: ['w-1'], protected: ['w-1'] })
+  })
+
+  it('loses that protection in a release, once it is back in service', async () => {
+    const steps = [W1, { do: 'kubectl', words: ['uncordon', 'w-1'] }, { do: 'release' }] as const
+
+    expect((await playDrains({ apps, steps, hasNoControl: true })).at(-1)).toMatchObject({ protected: [], marked: [] })
+  })
+})
