@@ -3,8 +3,8 @@
 import type { PodRecord } from '../model/pods.ts'
 import {
   isOfPlatform,
-  isOnTempDisk,
   KNOWN_SCRATCH,
+  mayBeOnTempDisk,
   mayHoldDataOfPod,
   mayHoldDataOnNode,
   namesData,
@@ -65,7 +65,7 @@ function filesOf(pod: PodRecord, { isEvicted, moves, erasesDisk, erasesTempDisk 
   if (!(pod.emptyDir || pod.ephemeralPaths || hostPaths.length > 0)) return []
   const { emptyDirPaths = [], memoryPaths = [], ephemeralPaths = [] } = pod
   const ends = !belongsToNode(pod) && pod.hasStarted && (isEvicted || erasesDisk)
-  const isGone = (path: string): boolean => Boolean(moves || erasesDisk || (erasesTempDisk && isOnTempDisk(path)))
+  const isGone = (path: string): boolean => Boolean(moves || erasesDisk || (erasesTempDisk && mayBeOnTempDisk(path)))
   // A job begins again, so its files are only a place to work.
   const at = (place: PodData['place'], paths: readonly string[]): PodData[] =>
     paths.flatMap((path) =>

@@ -81,7 +81,11 @@ it.each([
   ['/mnt/resource/db', 'refusal'],
   ['/dev/disk/azure/resource-part1', 'refusal'],
   ['D:\\db', 'refusal'],
-  ['/mnt2/db', 'warning'],
+  ['/pv-disks/nvme0n1', 'refusal'],
+  ['/dev/nvme0n1', 'refusal'],
+  ['/variant/db', 'refusal'],
+  ['/opt/local-path-provisioner/db', 'warning'],
+  ['/dev/disk/azure/data/by-lun/0', 'warning'],
   ['/dev/disk/azure/scsi1/lun0', 'warning'],
   ['/var/lib/rancher/k3s/storage/mnt', 'warning'],
 ])('a volume at %s gets a %s before a stop erases the temporary disk', (path, level) => {

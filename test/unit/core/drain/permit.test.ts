@@ -60,6 +60,11 @@ describe('a volume that ends with its pod', () => {
     [EMPTY_DIR, '/config'],
     [EMPTY_DIR, '/home/jovyan'],
     [EMPTY_DIR, '/var/lib/kafka/controller'],
+    [EMPTY_DIR, '/tmp/kafka-logs'],
+    [EMPTY_DIR, '/tmp/kraft-combined-logs'],
+    [EMPTY_DIR, '/tmp/zookeeper'],
+    [EMPTY_DIR, '/var/run/etcd'],
+    [EMPTY_DIR, '/tmp/pgdata'],
     [IN_MEMORY, '/data'],
     [EPHEMERAL, '/data'],
   ])('has data: %j at %s', (volume, path) => {
@@ -68,6 +73,8 @@ describe('a volume that ends with its pod', () => {
 
   it.each([
     ['/tmp', 'any'],
+    ['/var/run/postgresql', 'a socket'],
+    ['/run/udev/data', 'udev'],
     ['/var/cache/nginx', 'a cache'],
     ['/var/log/app', 'logs'],
     ['/etc/istio/proxy', 'Istio'],
@@ -143,11 +150,12 @@ describe('a hostPath', () => {
     expect(atRisk(pod, MOVES, { mayLoseData: namesToAccept(pod, harms) })).toEqual([])
   })
 
-  it('is lost with the temporary disk only if it is on it', () => {
+  it('is lost with the temporary disk only if it can be on it', () => {
     const fate = { ...STAYS, erasesTempDisk: true }
 
-    expect(['/mnt/db', '/srv/db'].map((path) => atRisk(podWith(onHost(path), '/data'), fate))).toEqual([
+    expect(['/mnt/db', '/nvme/db', '/srv/db'].map((path) => atRisk(podWith(onHost(path), '/data'), fate))).toEqual([
       ['/mnt/db'],
+      ['/nvme/db'],
       [],
     ])
   })
