@@ -5,7 +5,17 @@ import { html, type Markup, tableMarkup } from './markup.ts'
 import { nodeTables, packageTables } from './node-tables.ts'
 import { type ReportedStop, reportedStop } from './stop.ts'
 import { STYLE } from './style.ts'
-import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.ts'
+import {
+  alertsOf,
+  asidesOf,
+  changeOf,
+  detailTables,
+  factsOf,
+  problemTables,
+  saySource,
+  type Table,
+  titleOf,
+} from './tables.ts'
 import { overview, timeline, toneOf } from './timeline.ts'
 
 /** A longer table starts closed, so that the timeline stays near the top. */
@@ -13,18 +23,18 @@ const MOST_OPEN_ROWS = 10
 
 /** Returns one page without scripts, which loads nothing. So it also works as an attachment of a ticket. */
 export function reportHtml(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
-  const { cluster, outcome } = report
+  const [title, { outcome }] = [titleOf(report, spec), report]
   return html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Rollout of ${cluster}: ${outcome}</title>
+<title>${title}: ${outcome}</title>
 <style>${{ source: STYLE }}</style>
 </head>
 <body>
-<h1>Rollout of ${cluster} <span class="${toneOf(outcome)}">${outcome}</span></h1>
+<h1>${title} <span class="${toneOf(outcome)}">${outcome}</span></h1>
 ${changeOf(report).map((change) => html`<p><b>${change}</b></p>`)}
 ${stopMarkup(reportedStop(report, spec), outcome)}
 ${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}

@@ -5,11 +5,21 @@ import { paragraphs } from '../output/layout.ts'
 import { applicationTables } from './application-tables.ts'
 import { nodeTables, packageTables } from './node-tables.ts'
 import { type ReportedStop, reportedStop } from './stop.ts'
-import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.ts'
+import {
+  alertsOf,
+  asidesOf,
+  changeOf,
+  detailTables,
+  factsOf,
+  problemTables,
+  saySource,
+  type Table,
+  titleOf,
+} from './tables.ts'
 
 export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
   const lines = paragraphs(
-    [`# Rollout of ${inMarkdown(report.cluster)}: ${report.outcome}`],
+    [`# ${inMarkdown(titleOf(report, spec))}: ${report.outcome}`],
     changeOf(report).map(inMarkdown),
     ...stopParagraphs(reportedStop(report, spec)),
     ...alertsOf(report, spec).map((alert) => [`**Note:** ${inMarkdown(alert)}`]),

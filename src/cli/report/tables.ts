@@ -1,6 +1,7 @@
 import type { AccountReason } from '../../core/account/account.ts'
 import { sayAccount, sayAccountReason } from '../../core/account/say.ts'
 import { sayChange } from '../../core/description/say.ts'
+import { isMove } from '../../core/model/node-drain.ts'
 import { drainVerdictLines } from '../../core/remedies/of-drain.ts'
 import {
   type Period,
@@ -24,6 +25,11 @@ export interface Table {
   readonly count?: number
   readonly head: readonly string[]
   readonly rows: readonly (readonly string[])[]
+}
+
+export function titleOf({ cluster, drain }: RolloutReport, spec: KnownSpec): string {
+  const job = drain === undefined ? 'Rollout of' : isMove(drain) ? 'Move in' : 'Drain in'
+  return `${job} ${spec.withContext(cluster)}`
 }
 
 export function sayTime(iso: string): string {

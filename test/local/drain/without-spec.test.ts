@@ -53,7 +53,7 @@ describeRollout('the commands beside noderoll drain, without a spec', {}, (bed) 
       ['w-2'],
       null,
     ])
-    expect(report.text).toMatch(/done.*drain w-1.*1 drained/)
+    expect(report.text).toMatch(/^# Drain in prod: done.*drain w-1.*1 drained/)
   })
 
   it('cancel does not reach another cluster whose context has the same name', async () => {
