@@ -4,8 +4,8 @@ import { drainMarkOf } from '../../core/model/drain-mark.ts'
 import type { NodeRecord } from '../../core/model/node.ts'
 import { inParallel } from '../../ports/in-parallel.ts'
 import { readLocalVolumes } from '../data/data-loss.ts'
+import { changeNode } from '../node/change-node.ts'
 import type { Step } from '../run/define-step.ts'
-import { changeNode } from './change-node.ts'
 
 const WRITES_AT_ONCE = 10
 
