@@ -17,8 +17,8 @@ describeRollout('a pod that keeps returning to its old machine', {}, (bed) => {
     })
     await bed.startWorker()
 
-    // Kubernetes removes the pods of a deleted Node after 40 s.
-    const end = await bed.endOf(await bed.start(pool.spec(1, { workloads: { timeout: '90s' }, limit: 1 })))
+    // Kubernetes removes the pods of a deleted Node after 40 s. A workload may be down for 30 % of this time limit.
+    const end = await bed.endOf(await bed.start(pool.spec(1, { workloads: { timeout: '5m' }, limit: 1 })))
 
     expect([outcomeOf(end), (await serving(bed.kube.api, 'web')).length], sayEnd(end)).toEqual(['done', 1])
   })
