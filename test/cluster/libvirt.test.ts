@@ -43,7 +43,8 @@ async function specWith(uri: string, settings: object): Promise<string> {
   expect(init.code, init.stderr).toBe(0)
   const spec = parse(init.stdout)
   Object.assign(spec.pools.worker, settings)
-  return commands.file('rollout.json', spec)
+  // These VMs have no network between pods, and no Services.
+  return commands.file('rollout.json', { ...spec, verify: { ...spec.verify, testPod: false } })
 }
 
 /** What the guests report. A kernel and a file system keep a little for themselves. */
@@ -69,7 +70,8 @@ it('grows CPUs, memory and disk of two VMs on cgroup v2 with one shutdown each, 
   const flags = '--type clusterRollout --task-queue noderoll --workflow-id resize --output json --input-file'
   const rollout = commands.runProgram(await temporalCli(), ['workflow', 'execute', ...flags.split(' '), file])
   const firstStop = waitUntil(async () => (await stopped()) || null, { ...EMULATED, for: 'a stop', everyMs: 300 })
-  expect(await Promise.race([firstStop, rollout])).toBe(DOMAINS[0])
+  const first = await Promise.race([firstStop, rollout.then(({ stdout }) => stdout)])
+  expect(first, first).toBe(DOMAINS[0])
   await worker.kill()
   expect(await stopped()).toBe(DOMAINS[0])
   worker = commands.start(['worker'])
