@@ -26,7 +26,7 @@ export async function withWatch<T>(rollout: Rollout, work: () => Promise<T>): Pr
     .catch((error: unknown) => {
       if (!(error instanceof TemporalFailure)) throw error
       // No job goes on unwatched.
-      if (isCancellation(error) || !rollout.admits('takeDown')) return
+      if (isDismissed(error, scope) || !rollout.admits('takeDown')) return
       const failed = failedOf(error, 'the watch of the workloads')
       rollout.fail({ ...failed, node: rollout.cluster, step: 'recovery', outcome: 'stopped' })
     })
@@ -96,7 +96,12 @@ async function whileNeeded<T>(needs: () => boolean, watch: (hasRested: boolean) 
     try {
       return await scope.run(() => watch(hasRested))
     } catch (error) {
-      if (!isCancellation(error) || CancellationScope.current().consideredCancelled) throw error
+      if (!isDismissed(error, scope) || CancellationScope.current().consideredCancelled) throw error
     }
   }
+}
+
+/** Temporal retries no step after a cancel. So a watch that is no longer needed can fail, as when its worker stops. */
+function isDismissed(error: unknown, scope: CancellationScope): boolean {
+  return isCancellation(error) || (error instanceof TemporalFailure && scope.consideredCancelled)
 }
