@@ -250,6 +250,7 @@ describe('etcd and the API servers, asked through SSH', () => {
     expect(await (await ofMachines(['cp-2'])).members(deadline())).toEqual({
       kind: 'unknown',
       why: expect.stringContaining('no etcd runs on cp-2. If etcd runs on other hosts, add them to machines.etcd'),
+      hasAdvice: true,
     })
   })
 })
