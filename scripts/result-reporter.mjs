@@ -12,6 +12,9 @@ export default class ResultReporter {
 
   /** @param {TestModule} file */
   onTestModuleEnd(file) {
+    // Vitest prints the errors only at the end of its run, which can be hours later.
+    for (const test of file.children.allTests('failed'))
+      console.log(`${test.fullName}: ${test.result().errors?.[0]?.message}`)
     // A stop ends a file with skipped tests, and without a failure.
     const isWhole = [...file.children.allTests()].every((test) => test.result().state === 'passed')
     this.#add(file, file.state() === 'failed' ? 'failed' : isWhole ? 'passed' : 'missing')
