@@ -1,4 +1,3 @@
-import type { Client } from '@temporalio/client'
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { DefaultLogger } from '@temporalio/worker'
@@ -14,6 +13,7 @@ import type { Machine } from '../../../src/core/model/machine.ts'
 import type { RolloutSpec } from '../../../src/core/model/spec.ts'
 import type { World } from '../../../src/ports/connections.ts'
 import type { Machines } from '../../../src/ports/machines.ts'
+import { ADMITS } from '../temporal/admitting-client.ts'
 import '../temporal/quiet-runtime.ts'
 
 const ROLLOUT = { workflowId: 'cluster-rollout/prod', firstRunId: 'run-1' }
@@ -65,12 +65,6 @@ export const steps: { run: Run } = {
 export function stepHere(name: string, _options: unknown, input: unknown): Promise<unknown> {
   return steps.run(name, typeof input === 'function' ? input() : input)
 }
-
-/** Answers the query `admission` in place of a workflow. */
-const ADMITS = {
-  withAbortSignal: (_signal: AbortSignal, ask: () => unknown) => ask(),
-  workflow: { getHandle: () => ({ query: async () => ({ kind: 'yes' }) }) },
-} as unknown as Client
 
 /** Returns a function that runs a step and retries it as a worker does, but without pauses between the attempts. */
 export function runner(world: World): Run {
