@@ -118,7 +118,8 @@ export class Pods {
     for (const pod of this.#podsOn(nodeName)) {
       if (restarted && !isFinished(pod.object)) {
         pod.container.loseInBoot()
-        pod.readiness = undefined
+        // A pod that was not Ready before keeps the time since which it has failed.
+        if (pod.readiness?.ready) pod.readiness = undefined
         pod.mustStart = true
       }
       pod.updates.wake()
