@@ -146,6 +146,9 @@ export class Chain {
       this.#violate('hangs', 'a retry of a failure must fail, and not wait at the gate')
 
     const outcome = outcomeOf(end)
+    // Such a chain would pass without meeting its fault.
+    if (outcome === 'SettingsRefused' && !change.reach.hasBegun)
+      this.#violate('needless stop', 'nothing in the cluster justifies a refusal')
     const isUndisturbed = acts.every((act) => ['approved', 'released first'].includes(act))
     if (this.#plan.fault === 'none' && isUndisturbed && !['done', 'ApprovalTimedOut'].includes(outcome))
       this.#violate('needless stop', 'the change is good, and no obstacle is left')
@@ -154,7 +157,8 @@ export class Chain {
       change.firstFailure ??= { count: change.reach.peak, touched: this.#touchedAlive() }
     const hasSkipped = ['other pool', 'reboot'].includes(command) && change.reach.count() === countBefore
     if (outcome !== 'done' || hasSkipped) return false
-    const isComplete = change.reach.with('old').length === this.#life.staysOld && leftOpenBy(end).length === 0
+    const old = change.reach.with('old')
+    const isComplete = old.length === this.#life.staysOld(old) && leftOpenBy(end).length === 0
     const isFinished = isComplete || command === 'same' || command === 'no pools'
     if (isFinished && this.#cause.isInForce) this.#violate('false done', 'nobody has repaired the fault')
     else await this.#checkWorld(isFinished ? 'new' : null)
@@ -174,7 +178,8 @@ export class Chain {
   async #specOf(command: Attempt['command'], { atApproval }: Conduct): Promise<RolloutRequest> {
     const { pools: _, reboot: __, ...target } = await this.#patientSpec('new', false)
     const { limits } = this.#cause
-    const impatient = { ...limits, workloads: { ...target.workloads, ...limits.workloads } }
+    const verify = { ...target.verify, ...limits.verify }
+    const impatient = { ...limits, verify, workloads: { ...target.workloads, ...limits.workloads } }
     if (command === 'no pools') return { ...target, ...impatient }
     if (command === 'other pool') return { ...target, ...impatient, pools: { control: {} } }
     if (command === 'reboot') return { ...target, ...impatient, pools: { worker: {} }, reboot: this.#pool.reboot }
@@ -196,7 +201,7 @@ export class Chain {
       ...(await this.#pool.spec(version)),
       ...(this.#plan.slowStart && { slowStart: true }),
       checkInterval: '1s',
-      workloads: { timeout: '30s', maxUnavailable: this.#plan.atOnce },
+      workloads: { timeout: '30s', maxUnavailable: this.#plan.atOnce + this.#life.lostPods },
       ...(stages.length > 0 && { stages }),
       ...(has('hooks') && { hooks: { beforeDrain: 'hook', afterVerify: 'hook' } }),
       ...(has('gate') && { gates: [NO_ERRORS] }),
@@ -282,7 +287,7 @@ export class Chain {
     for (const harm of harmBetween(before, await worldOf(this.#bed), this.#life.broken))
       this.#violate('false done', harm)
     const { size } = this.#plan
-    const expected = version === 'old' ? size : size - this.#life.staysOld
+    const expected = version === 'old' ? size : size - this.#life.staysOld(reach.with('old'))
     if (version !== null && (reach.with(version).length !== expected || reach.machines().length !== size))
       this.#violate('false done', `the pool must have exactly ${size} machines, ${expected} of them ${version}`)
   }

@@ -15,6 +15,8 @@ interface Obstacle {
   readonly types: readonly string[]
   readonly step: string
   readonly reason: string
+  /** The workload that the remedy no longer protects. */
+  readonly givesUp?: string
 }
 
 /** What a cluster contains and what other people do in it, apart from the change. */
@@ -37,9 +39,14 @@ export class Life {
     this.#ops = new Living(bed)
   }
 
-  /** A replacement removes the dead node. With each other strategy, it keeps its old version. */
-  get staysOld(): number {
-    return this.dead !== undefined && !this.#replaces ? 1 : 0
+  /** A replacement removes the dead node. Each other strategy skips it, unless a rollout has begun with that node. */
+  staysOld(old: readonly string[]): number {
+    return this.dead !== undefined && !this.#replaces && old.includes(this.dead) ? 1 : 0
+  }
+
+  /** The pod of `web` on a dead node counts against its limit, because `web` has no spare node. */
+  get lostPods(): number {
+    return this.dead !== undefined && mainAppOf(this.#plan) === 'web' ? 1 : 0
   }
 
   get #replaces(): boolean {
@@ -122,6 +129,7 @@ export class Life {
     if (obstacle === undefined || remedy === undefined) return null
     this.advised = await follow(this.#bed, remedy, this.advised)
     this.#obstacles.delete(obstacle)
+    if (obstacle.givesUp !== undefined) this.broken.add(obstacle.givesUp)
     return remedy.text
   }
 
@@ -172,6 +180,8 @@ export class Life {
     })
     await this.#ops.workload('StatefulSet', 'queue', 2, { preferred, annotations: CRASHES, untilReady: false })
     await this.#ops.untilStatus('StatefulSet', 'queue', 1)
+    const reason = 'default/queue can spare no further pod'
+    this.#obstacles.add({ types: ['DrainBlocked'], step: 'drain', reason, givesUp: 'queue' })
   }
 
   /** A new pod of `shop` becomes Ready only while `db` runs. A machine that is replaced can hold no local data. */
