@@ -72,7 +72,7 @@ it('CKS-24 starts the only control node of a newer rollout, which the reset of a
 it('CKS-24 the hand-over finishes the only control node, which an older release has left off', async ({ skip }) => {
   if (!(await isInHistory(LAST_RELEASE))) skip('the git history lacks the last release; run git fetch --unshallow')
   await bed.stopWorker()
-  const old = await beginAndKill(bed, LAST_RELEASE, bed.withDefaults(CONTROL), (kill) =>
+  const old = await beginAndKill(bed, LAST_RELEASE, bed.spec(CONTROL), (kill) =>
     bed.cluster.cloud.onRequest({ call: 'setOffering' }, kill),
   )
 
