@@ -47,7 +47,8 @@ export class WebUiPage {
     let loadedAt = Date.now()
     await waitUntil(
       async () => {
-        text = await this.text()
+        // Only some versions of the Web UI write the state in capitals.
+        text = (await this.text()).replace(/\w+(?= cluster-rollout\/)/, (state) => state.toUpperCase())
         // On a busy machine, the Web UI sometimes stays blank, or asks the user to reload it.
         const staysBlank = text.trim() === '' && Date.now() - loadedAt > LONGEST_WAIT_MS / 2
         if (staysBlank || text.includes('Try a refresh')) {
