@@ -40,6 +40,14 @@ it('plans and rolls a cluster of Kubernetes 1.20, and its drain waits for a disr
   const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain: { timeout: '2m' }, batchTimeout: '5m' })
 
   const plan = JSON.stringify(await (await bed.startType('planRollout', spec)).result())
+  const demand = async (minAvailable: number) => {
+    await kube.api.ok('PATCH', `${BUDGETS}/web`, { spec: { minAvailable } })
+    const isCounted = async () => (await kube.api.ok('GET', `${BUDGETS}/web`)).status.desiredHealthy === minAvailable
+    await waitUntil(isCounted, { for: 'the status of the budget' })
+  }
+  // A rollout refuses to begin beside a budget that never allows an eviction.
+  await demand(0)
+  bed.beforeStep = async (step) => void (step === 'drainNode' && (await demand(1)))
   const start = await kube.audit.mark()
   const handle = await bed.start(spec)
   await waitUntil(
@@ -50,7 +58,7 @@ it('plans and rolls a cluster of Kubernetes 1.20, and its drain waits for a disr
     },
   )
   expect(await podNames()).toEqual(before)
-  await kube.api.ok('PATCH', `${BUDGETS}/web`, { spec: { minAvailable: 0 } })
+  await demand(0)
 
   expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
   expect((await podNames()).filter((name) => before.includes(name))).toEqual([])
