@@ -29,10 +29,14 @@ export function unwatchedAtStart(record: ClusterRecord, nodes: readonly NodeReco
   return all && isRetryOf(all, nodes, nowMs) ? all : null
 }
 
+export function isRetriedDrain({ drain }: Change): boolean {
+  return drain?.wereTied !== undefined
+}
+
 /** A drain that is done has watched the pods of earlier ones only if it was their retry. */
 export function unwatchedAfter(record: ClusterRecord, change: Change, isDone: boolean): Unwatched | null {
   if (!isDone) return unwatchedIn({ ...record, changes: [change] })
-  return change.drain?.wereTied ? null : (record.unwatched ?? null)
+  return isRetriedDrain(change) ? null : (record.unwatched ?? null)
 }
 
 /** A release accepts the pods that a stop has named as failing. It knows nothing of the others. */

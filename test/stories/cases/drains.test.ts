@@ -307,6 +307,18 @@ describe('after a failure or a cancel', () => {
       expect(again?.type).toBe('WorkloadsUnhealthy')
     })
 
+    it('fails a retry if one of several replicas has crashed meanwhile, as the first attempt would', async () => {
+      const apps = [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'] }]
+
+      const [, again] = await playDrains({
+        apps,
+        life: [...life, { ...crash, app: 'api', on: 'w-3', symptom: 'crash' }],
+        steps: [W1, { ...W1, pause: 40 }],
+      })
+
+      expect(again?.type).toBe('WorkloadsUnhealthy')
+    })
+
     it('lets the retry wait after a drain of another node, too', async () => {
       const other = drain({ names: ['w-4'], ignore: ['default/db'] }, { pause: 2 })
 
