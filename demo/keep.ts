@@ -39,7 +39,7 @@ ${commandsFor(asked, example)
 That terminal then works in a temporary folder, which the demo deletes later.
 There, noderoll, temporal and kubectl reach only this demo.${asked.kubernetes === 'embedded' ? limits : ''}
 A plan's duration is for real machines. The simulated ones are much faster.
-More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
+More to try: docs/README.md. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
 }
 
