@@ -3,7 +3,7 @@
 import { type Change, union } from '../model/change.ts'
 import { keyOf } from '../model/machine-key.ts'
 import type { NodeRecord } from '../model/node.ts'
-import { isMaintenance, type Unwatched } from '../model/node-drain.ts'
+import { isMaintenance, isRetriedDrain, type Unwatched } from '../model/node-drain.ts'
 import type { ClusterRecord } from '../model/record.ts'
 import { withEvictions } from '../workloads/evictions.ts'
 
@@ -29,14 +29,10 @@ export function unwatchedAtStart(record: ClusterRecord, nodes: readonly NodeReco
   return all && isRetryOf(all, nodes, nowMs) ? all : null
 }
 
-export function isRetriedDrain({ drain }: Change): boolean {
-  return drain?.wereTied !== undefined
-}
-
 /** A drain that is done has watched the pods of earlier ones only if it was their retry. */
 export function unwatchedAfter(record: ClusterRecord, change: Change, isDone: boolean): Unwatched | null {
   if (!isDone) return unwatchedIn({ ...record, changes: [change] })
-  return isRetriedDrain(change) ? null : (record.unwatched ?? null)
+  return isRetriedDrain(change.drain) ? null : (record.unwatched ?? null)
 }
 
 /** A release accepts the pods that a stop has named as failing. It knows nothing of the others. */
