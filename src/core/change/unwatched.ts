@@ -3,8 +3,9 @@
 import { type Change, union } from '../model/change.ts'
 import { keyOf } from '../model/machine-key.ts'
 import type { NodeRecord } from '../model/node.ts'
-import { isMaintenance, isRetriedDrain, type Unwatched } from '../model/node-drain.ts'
+import { isMaintenance, type Unwatched } from '../model/node-drain.ts'
 import type { ClusterRecord } from '../model/record.ts'
+import type { Disturbed } from '../model/workload-state.ts'
 import { withEvictions } from '../workloads/evictions.ts'
 
 const RECENT_MS = 3_600_000
@@ -29,10 +30,15 @@ export function unwatchedAtStart(record: ClusterRecord, nodes: readonly NodeReco
   return all && isRetryOf(all, nodes, nowMs) ? all : null
 }
 
+/** A retry answers for the pods of its earlier attempts, as it does for its own. */
+export function movedByRetriedDrain(changes: readonly Change[]): Disturbed[] {
+  return changes.flatMap(({ drain, workloads }) => (drain?.wereTied ? workloads : []))
+}
+
 /** A drain that is done has watched the pods of earlier ones only if it was their retry. */
 export function unwatchedAfter(record: ClusterRecord, change: Change, isDone: boolean): Unwatched | null {
   if (!isDone) return unwatchedIn({ ...record, changes: [change] })
-  return isRetriedDrain(change.drain) ? null : (record.unwatched ?? null)
+  return change.drain?.wereTied ? null : (record.unwatched ?? null)
 }
 
 /** A release accepts the pods that a stop has named as failing. It knows nothing of the others. */

@@ -134,10 +134,6 @@ export function isMaintenance(drain: Pick<NodeDrain, 'to'> | undefined): boolean
   return drain !== undefined && !isMove(drain)
 }
 
-export function isRetriedDrain(drain: StoredDrain | undefined): boolean {
-  return drain?.wereTied !== undefined
-}
-
 /** True if a Pending pod of this workload may wait for a drained node. In each other job, that node returns. */
 export function mayAwaitItsNode(id: WorkloadId | null, drain: StoredDrain | undefined): boolean {
   return (

@@ -5,7 +5,6 @@ import type { Baseline } from '../model/baseline.ts'
 import type { Change } from '../model/change.ts'
 import { acceptedWorkloads } from '../model/change.ts'
 import type { Member } from '../model/member.ts'
-import { isRetriedDrain } from '../model/node-drain.ts'
 import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.ts'
 import type { RolloutSpec } from '../model/spec.ts'
 import type { Disturbed, WorkloadId } from '../model/workload-state.ts'
@@ -43,7 +42,7 @@ export function memoryOf(
 ): Memory {
   const byId = (all: readonly Disturbed[]): Map<WorkloadId, Disturbed> => new Map(all.map((one) => [one.id, one]))
   const notesOf = (some: readonly Change[]): Disturbed[] => (baseline ? some.flatMap(({ workloads }) => workloads) : [])
-  const unproven = notesOf(changes.filter((one) => (settles && one.provenAt === null) || isRetriedDrain(one.drain)))
+  const unproven = notesOf(changes.filter(({ provenAt }) => settles && provenAt === null))
   const failures = changes.flatMap(({ failure }) =>
     failure?.type === 'WorkloadsUnhealthy' || failure?.type === 'SoakFailed' ? failure : [],
   )
