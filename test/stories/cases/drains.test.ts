@@ -307,16 +307,20 @@ describe('after a failure or a cancel', () => {
       expect(again?.type).toBe('WorkloadsUnhealthy')
     })
 
-    it('fails a retry if one of several replicas has crashed meanwhile, as the first attempt would', async () => {
+    it.each<[string, DrainStep[]]>([
+      ['a release', [{ do: 'release' }, W1]],
+      ['--ignore', [drain({ names: ['w-1'], ignore: ['default/api'] })]],
+    ])('fails a retry if one of several replicas has crashed meanwhile, until %s accepts it', async (_, accepting) => {
       const apps = [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'] }]
 
-      const [, again] = await playDrains({
+      const ends = await playDrains({
         apps,
         life: [...life, { ...crash, app: 'api', on: 'w-3', symptom: 'crash' }],
-        steps: [W1, { ...W1, pause: 40 }],
+        steps: [W1, { ...W1, pause: 40 }, ...accepting],
+        hasNoControl: true,
       })
 
-      expect(again?.type).toBe('WorkloadsUnhealthy')
+      expect([ends[1]?.type, ends.at(-1)?.type]).toEqual(['WorkloadsUnhealthy', 'done'])
     })
 
     it('lets the retry wait after a drain of another node, too', async () => {
