@@ -1,6 +1,7 @@
 import type { PodRecord } from '../model/pods.ts'
 import type { Replicas, WorkloadId } from '../model/workload-state.ts'
 import { type Gap, gapsOf, type Lack } from './causes.ts'
+import { hasOldDamageHealed } from './old-damage.ts'
 import type { Past } from './past.ts'
 import {
   brokenSeconds,
@@ -81,13 +82,14 @@ export function hadOf({ past, pods }: Pick<Subject, 'past' | 'pods'>, ready: num
 }
 
 function expectedOf(
-  { id, past }: Subject,
+  { id, past, pods }: Subject,
   { ready, wanted }: Replicas,
   unavailable: readonly PodRecord[],
   around: Surroundings,
 ): number {
   const { before = { ready: wanted, wanted } } = past
   if (before === 'asItIs') return Math.min(ready, wanted)
+  if (hasOldDamageHealed(past, pods, around)) return wanted
   // A pod that was starting at the baseline, and has never become Ready, is old damage too.
   const neverStarted = unavailable.filter((pod) => isDownSinceBaseline(pod, past, around) && !isStarting(pod, around))
   return Math.min(demandedPods(id, before, wanted), Math.max(past.had ?? 0, wanted - neverStarted.length))

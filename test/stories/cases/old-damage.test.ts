@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { EVICTS_FIRST, play } from '../case.ts'
+import { playDrains } from '../drain/case.ts'
 import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.ts'
 
 it('finishes with a critical DaemonSet that was broken before, and the plan names it', async () => {
@@ -72,6 +73,23 @@ it.each([
   })
 
   expect(ends).toMatchObject([{ type: 'done', changed: ['w-1', 'w-2'], ready: { web: 2 } }])
+})
+
+it.each([
+  ['crash', 1005],
+  ['unready', 1005],
+  ['unready', 1200],
+] as const)('stops a drain whose moved pod crashes, although an old %s heals after %i s', async (symptom, lasts) => {
+  const [end] = await playDrains({
+    apps: [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'], prefers: 'w-3' }],
+    life: [
+      { what: 'pod fails', on: 'w-2', symptom, at: -1000, lasts },
+      { what: 'broken place', on: 'w-3', symptom: 'crash', at: -1000 },
+    ],
+    steps: [{ do: 'drain', asked: { names: ['w-1'] } }],
+  })
+
+  expect(end).toMatchObject({ type: UNHEALTHY, said: saying(/api has 3 of 4 pods Ready.*on w-3/) })
 })
 
 it('names the broken pod for which the budget of a blocked drain waits', async () => {

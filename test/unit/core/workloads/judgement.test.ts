@@ -34,6 +34,8 @@ type Row = [string, Pod[], Situation]
 const ONE_BROKEN = { before: { ready: 3, wanted: 4 } }
 const OLD = { unreadySeconds: 8_000 }
 const SUCCESSOR = { ageSeconds: 590 }
+const HEALED = on('old-1', { readySeconds: 20 })
+const BROKEN_AND_EVICTED = { ...ONE_BROKEN, ...EVICTED }
 const HANGS = fails('new-1', { ageSeconds: 500 })
 const PROVEN = on('new-2', { ageSeconds: 500, readySeconds: 180 })
 const AFTER_FAILURE = { ...EVICTED, hasFailed: true }
@@ -48,6 +50,18 @@ const TABLE: Record<string, Row[]> = {
     ['has an extra pod that fails elsewhere after a failure', [fails('old-1', V2)], { ready: 4, past: AFTER_FAILURE }],
     ['keeps its old damage after a failure', [fails('new-1')], { past: { ...AFTER_FAILURE, ...ONE_BROKEN } }],
     ['is as broken as before, now on a changed node', [fails('new-1')], { past: ONE_BROKEN }],
+    ['has moved its old damage', [fails('old-1', SUCCESSOR)], { past: BROKEN_AND_EVICTED }],
+    [
+      'has a new leader, and the successor of the old one stands by',
+      [HEALED, fails('old-1', SUCCESSOR)],
+      { wanted: 2, past: { ...EVICTED, before: { ready: 1, wanted: 2 } } },
+    ],
+    ['keeps its old damage beside a hiccup', [HEALED, fails('old-1', OLD)], { past: BROKEN_AND_EVICTED }],
+    [
+      'has moved its old damage, and restarted a pod with its node',
+      [{ ...HEALED, nodeName: 'new-1' }, fails('old-1', SUCCESSOR)],
+      { past: BROKEN_AND_EVICTED },
+    ],
     ['was in a crash loop before', [on('new-1', LOOPS)], { past: ONE_BROKEN }],
     [
       'never ran, and has grown',
@@ -178,6 +192,7 @@ const TABLE: Record<string, Row[]> = {
     ['has only a hiccup there', [fails('new-1'), fails('old-1', { unreadySeconds: 5 })], { wanted: 8 }],
     ['VMSS-13 also fails on a dead node', [fails('new-1'), fails('dead')], { id: AGENT }],
     ['has only old damage on the unchanged node', [fails('new-1'), fails('old-1', OLD)], { past: ONE_BROKEN }],
+    ['has healed, and its moved pod fails', [HEALED, fails('old-1', SUCCESSOR)], { past: BROKEN_AND_EVICTED }],
     ['does not start again after its eviction', [fails('old-1', SUCCESSOR)], { past: EVICTED }],
     ['was evicted in the middle of its update, and does not start again', [V2, fails('old-1', V2)], { past: EVICTED }],
     ['does not start again in its old version, although a deploy has begun', [fails('old-1', SUCCESSOR)], UPDATED],
