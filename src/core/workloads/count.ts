@@ -89,7 +89,7 @@ function expectedOf(
 ): number {
   const { before = { ready: wanted, wanted } } = past
   if (before === 'asItIs') return Math.min(ready, wanted)
-  if (hasOldDamageHealed(past, pods, around)) return wanted
+  if (hasOldDamageHealed({ past, pods }, around, (pod) => isAvailable(pod, around))) return wanted
   // A pod that was starting at the baseline, and has never become Ready, is old damage too.
   const neverStarted = unavailable.filter((pod) => isDownSinceBaseline(pod, past, around) && !isStarting(pod, around))
   return Math.min(demandedPods(id, before, wanted), Math.max(past.had ?? 0, wanted - neverStarted.length))

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { EVICTS_FIRST, play } from '../case.ts'
 import { playDrains } from '../drain/case.ts'
 import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.ts'
@@ -75,21 +75,31 @@ it.each([
   expect(ends).toMatchObject([{ type: 'done', changed: ['w-1', 'w-2'], ready: { web: 2 } }])
 })
 
-it.each([
-  ['crash', 1005],
-  ['unready', 1005],
-  ['unready', 1200],
-] as const)('stops a drain whose moved pod crashes, although an old %s heals after %i s', async (symptom, lasts) => {
-  const [end] = await playDrains({
-    apps: [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'], prefers: 'w-3' }],
-    life: [
-      { what: 'pod fails', on: 'w-2', symptom, at: -1000, lasts },
-      { what: 'broken place', on: 'w-3', symptom: 'crash', at: -1000 },
-    ],
-    steps: [{ do: 'drain', asked: { names: ['w-1'] } }],
+describe('a drain whose moved pod crashes, while an old failure heals', () => {
+  const W1 = { do: 'drain', asked: { names: ['w-1'] } } as const
+  const apps = [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'], prefers: 'w-3', start: 20 }]
+  const BAD_NODE = { what: 'broken place', on: 'w-3', symptom: 'crash', at: -1000 } as const
+  const healsAt = (at: number, symptom: 'crash' | 'unready' = 'unready') =>
+    ({ what: 'pod fails', on: 'w-2', symptom, at: -1000, lasts: 1000 + at }) as const
+
+  it.each([
+    ['right before the eviction', healsAt(0.5)],
+    ['after the eviction', healsAt(200)],
+    ['at its next restart', healsAt(5, 'crash')],
+  ])('stops, and so does its retry, if that happens %s', async (_, healing) => {
+    const ends = await playDrains({ apps, life: [healing, BAD_NODE], steps: [W1, W1], hasNoControl: true })
+
+    const stop = { type: UNHEALTHY, said: saying(/api crashed on w-3.*runs again on w-1/) }
+    expect(ends).toMatchObject([stop, stop])
   })
 
-  expect(end).toMatchObject({ type: UNHEALTHY, said: saying(/api has 3 of 4 pods Ready.*on w-3/) })
+  it('does not say that the pod runs again before it is Ready', async () => {
+    const cancel = { what: 'cancel now', after: 'moveBack begins', at: 8 } as const
+
+    const ends = await playDrains({ apps, life: [healsAt(30), BAD_NODE, cancel], steps: [W1, W1], hasNoControl: true })
+
+    expect(ends).toMatchObject([{ said: saying(/still lacks pods/) }, { type: UNHEALTHY }])
+  })
 })
 
 it('names the broken pod for which the budget of a blocked drain waits', async () => {
