@@ -14,6 +14,7 @@ import type { WorkloadId } from '../model/workload-state.ts'
 import { withoutKind } from '../model/workload-state.ts'
 import { isWatched } from '../offer/offer-of-node.ts'
 import { onlyOthersRun } from '../workloads/blame.ts'
+import { limitOf } from '../workloads/limit.ts'
 import { isServing, keepsFailing, timingOf } from '../workloads/pod-health.ts'
 import type { PodLookup } from '../workloads/pod-lookup.ts'
 import { isAllowedOn } from '../workloads/room.ts'
@@ -156,8 +157,9 @@ function stuck({ workloads }: ImpactFacts, lookup: PodLookup): Rule {
   }
 }
 
-/** Such pods work only while they share a node. They stay together if one is tied, or if they have one node to go to. */
-function sharingDisk({ pods: all, nodes }: ImpactFacts): Rule {
+/** Such pods work only while they share a node. They stay together if one is tied, or if all can go to one node. */
+function sharingDisk(facts: ImpactFacts): Rule {
+  const { pods: all, nodes } = facts
   const disksOf = (pod: PodRecord): PodVolume[] =>
     [...new Set(pod.volumes)].filter((one) => !one.servesManyNodes && !one.isNodePath)
   const using = all.filter((one) => usesClaims(one) && mayBeTied(one))
@@ -168,8 +170,11 @@ function sharingDisk({ pods: all, nodes }: ImpactFacts): Rule {
     const node = users[0]?.nodeName
     // Users on several nodes show that this disk serves them all.
     if (users.length < 2 || users.some((pod) => pod.hasPodAffinity || pod.nodeName !== node)) return false
-    const hasChoice = (pod: PodRecord): boolean => nodesFor(pod).filter(({ name }) => name !== node).length > 1
-    return users.some(hasChoice) && tiedPods(users, nodes).length === 0
+    const placesOf = (pod: PodRecord): number => nodesFor(pod).filter(({ name }) => name !== node).length
+    const staysForBudget = [...byWorkload(users).values()].some(
+      (own) => own.length > (limitOf(own, facts).budget?.disruptionsAllowed ?? Infinity),
+    )
+    return users.some((pod) => placesOf(pod) > (staysForBudget ? 0 : 1)) && tiedPods(users, nodes).length === 0
   }
   return (_, own) => {
     const pods = own.filter(({ volumes }) => volumes?.some(mayPart))

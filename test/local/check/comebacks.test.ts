@@ -239,6 +239,17 @@ describe('pods that do not come back', () => {
     )
   })
 
+  it('names the budget that keeps one user of a disk, while the other has moved to the only other node', async () => {
+    const { findings } = await check({
+      nodes: { a: {}, b: {} },
+      claims: { shared: {} },
+      apps: { pair: { on: ['a', 'a'], mounts: { '/data': 'shared' }, minAvailable: 1 } },
+    })
+
+    expect(findings).toContainEqual(expect.objectContaining({ code: 'budgetUnhealthy', nodes: ['a'], plain: 'maybe' }))
+    expect(findings).toContainEqual(expect.objectContaining({ cause: 'sharedDisk' }))
+  })
+
   it('promises no end of an outage whose pod does not come back', async () => {
     const refused = { type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate', message: 'a webhook denied it' }
     const report = await check({ apps: { bad: { on: ['a'], status: { conditions: [refused] } } } })
