@@ -56,6 +56,7 @@ const TABLE: Record<string, Row[]> = {
       [HEALED, fails('old-1', SUCCESSOR)],
       { wanted: 2, past: { ...EVICTED, before: { ready: 1, wanted: 2 } } },
     ],
+    ['keeps it on a changed node beside a hiccup', [HEALED, fails('new-1', OLD)], { past: BROKEN_AND_EVICTED }],
     ['keeps its old damage beside a hiccup', [HEALED, fails('old-1', OLD)], { past: BROKEN_AND_EVICTED }],
     [
       'has moved its old damage, and restarted a pod with its node',
