@@ -1,7 +1,7 @@
 import type { PodRecord } from '../model/pods.ts'
 import type { Replicas, WorkloadId } from '../model/workload-state.ts'
 import { type Gap, gapsOf, type Lack } from './causes.ts'
-import { hasOldDamageHealed } from './old-damage.ts'
+import { hasOldDamageHealed } from './healed-damage.ts'
 import type { Past } from './past.ts'
 import {
   brokenSeconds,

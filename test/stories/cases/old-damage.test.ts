@@ -102,6 +102,40 @@ describe('a drain whose moved pod crashes, while an old failure heals', () => {
   })
 })
 
+it('stops a resize whose moved pod crashes, while an old failure heals', async () => {
+  const ends = await play({
+    apps: [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'], prefers: 'w-3' }],
+    life: [
+      { what: 'pod fails', on: 'w-2', at: -1000, lasts: 1040 },
+      { what: 'broken place', on: 'w-3', symptom: 'crash', at: -1000 },
+    ],
+    spec: { ...EVICTS_FIRST, nodes: ['w-1'] },
+  })
+
+  expect(ends).toMatchObject([{ type: UNHEALTHY, said: saying(/api.*w-3/) }])
+})
+
+it.each([10, 'unready'] as const)(
+  'soon finishes the retry of a drain that has moved an old failure (%s)',
+  async (symptom) => {
+    const W1 = { do: 'drain', asked: { names: ['w-1'] } } as const
+
+    const ends = await playDrains({
+      apps: [{ name: 'api', on: ['w-1', 'w-2', 'w-2', 'w-2'], prefers: 'w-3', start: 20 }],
+      life: [
+        { what: 'pod fails', on: 'w-1', symptom, at: -1000 },
+        { what: 'broken place', on: 'w-3', symptom, at: -1000 },
+        { what: 'cancel now', after: 'w-1 is empty', at: 0 },
+      ],
+      steps: [W1, { ...W1, pause: 2 }],
+      hasNoControl: true,
+    })
+
+    expect(ends.map(({ type }) => type)).toEqual(['cancelled', 'done'])
+    expect(ends[1]?.seconds).toBeLessThan(60)
+  },
+)
+
 it('names the broken pod for which the budget of a blocked drain waits', async () => {
   const [end] = await play({
     spec: EVICTS_FIRST,
